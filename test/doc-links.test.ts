@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, it } from "vitest";
-import { repositoryRoot } from "./support/repository-root.js";
+import { repositoryRoot } from "./support/repository-root.ts";
 
 const root = repositoryRoot();
 const pages = readdirSync(root)

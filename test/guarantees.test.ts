@@ -1,7 +1,7 @@
 /** Each promise in docs/store/guarantees.md names a check that exists. */
 import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { repositoryRoot } from "./support/repository-root.js";
+import { repositoryRoot } from "./support/repository-root.ts";
 
 const read = (path: string): string => readFileSync(`${repositoryRoot()}/${path}`, "utf8");
 const page = read("docs/store/guarantees.md");

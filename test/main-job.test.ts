@@ -4,9 +4,9 @@
  * kubernetes/cluster.test.ts goes further with kubectl and etcdctl.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import "./support/keep-logs.js";
-import { LocalCluster } from "./support/local-cluster.js";
-import { runMainJob, startOnFreePorts } from "./support/main-job.js";
+import "./support/keep-logs.ts";
+import { LocalCluster } from "./support/local-cluster.ts";
+import { runMainJob, startOnFreePorts } from "./support/main-job.ts";
 
 const LIMIT_MS = 120_000;
 

@@ -1,10 +1,10 @@
 /** The machines of the matrix agree with their page. `test/matrix` runs them. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { describeMachine, drawMachine, QUIRKS } from "./matrix/draw-machine.js";
-import { DIMENSIONS, ROWS, valuesOf } from "./matrix/rows.js";
-import { RUNS } from "./matrix/vm/guest-names.js";
-import { repositoryRoot } from "./support/repository-root.js";
+import { describeMachine, drawMachine, QUIRKS } from "./matrix/draw-machine.ts";
+import { DIMENSIONS, ROWS, valuesOf } from "./matrix/rows.ts";
+import { RUNS } from "./matrix/vm/guest-names.ts";
+import { repositoryRoot } from "./support/repository-root.ts";
 
 describe("the rows of the matrix", () => {
   /** Returns the cells of the table in docs/reference/platforms.md that begins with this column. */

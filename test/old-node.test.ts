@@ -2,8 +2,8 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { NODE_MAJOR_MIN } from "@sagong/base";
 import { expect, it } from "vitest";
-import { AS_OLD_NODE } from "./support/old-node.js";
-import { repositoryRoot } from "./support/repository-root.js";
+import { AS_OLD_NODE } from "./support/old-node.ts";
+import { repositoryRoot } from "./support/repository-root.ts";
 
 it.each(["bin/sagong.mjs", "packages/cli/bin/sagong.mjs", "scripts/start.mjs"])(
   "%s refuses an old Node",

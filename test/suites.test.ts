@@ -6,7 +6,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { repositoryRoot } from "./support/repository-root.js";
+import { repositoryRoot } from "./support/repository-root.ts";
 
 /** The ways in which tests ask for root or for a program. */
 const NEEDS = new RegExp(

@@ -8,9 +8,9 @@ import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { SAGONG_VERSION } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { findFolderCycles } from "./support/folder-rings.js";
-import { findMissingReferences } from "./support/missing-references.js";
-import { LIBRARY_IMPORTS, PACKAGE_IMPORTS } from "./support/package-imports.js";
+import { findFolderCycles } from "./support/folder-rings.ts";
+import { findMissingReferences } from "./support/missing-references.ts";
+import { LIBRARY_IMPORTS, PACKAGE_IMPORTS } from "./support/package-imports.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 
@@ -294,7 +294,7 @@ describe("tidy", () => {
     for (const entry of entries) {
       const path = `packages/${entry.replace(/^\w+/, "$&/src")}/index.ts`;
       for (const [, names = "", from = ""] of read(path).matchAll(
-        /\{([^}]*)\} from "(\..+)\.js"/g,
+        /\{([^}]*)\} from "(\..+)\.ts"/g,
       )) {
         const source = join(dirname(path), `${from}.ts`);
         for (const [name] of names.replaceAll(/\btype /g, "").matchAll(/\w+/g)) {
@@ -352,8 +352,8 @@ describe("tidy", () => {
 
   it("sibling folders have no import cycles", () => {
     const ring: Record<string, string> = {
-      "src/a/deep/one.ts": 'import { b } from "../../b/two.js";',
-      "src/b/two.ts": 'const { a } = await import("../a/deep/one.js");',
+      "src/a/deep/one.ts": 'import { b } from "../../b/two.ts";',
+      "src/b/two.ts": 'const { a } = await import("../a/deep/one.ts");',
     };
     expect(findFolderCycles(Object.keys(ring), (path) => ring[path] ?? "")).toHaveLength(2);
     const product = sources.filter((path) => !path.includes("/testing/"));

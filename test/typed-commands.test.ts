@@ -3,8 +3,8 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { findPasteProblems, shellBlocksOf } from "./support/paste-problems.js";
-import { repositoryRoot } from "./support/repository-root.js";
+import { findPasteProblems, shellBlocksOf } from "./support/paste-problems.ts";
+import { repositoryRoot } from "./support/repository-root.ts";
 
 describe("the name sagong, which anybody can publish on npm", () => {
   /** A package manager, its flags and the bare name: as a command line, or as a JSON setting. */

@@ -81,7 +81,7 @@ function moduleText(schema, module, prefix) {
     .toSorted(([a], [b]) => byText(a, b))
     .map(
       ([from, names]) =>
-        `import type { ${[...names].toSorted(byText).join(", ")} } from "./${from}.js";\n`,
+        `import type { ${[...names].toSorted(byText).join(", ")} } from "./${from}.ts";\n`,
     );
   return `${head}${importLines.join("")}\n${blocks.join("\n")}`;
 }

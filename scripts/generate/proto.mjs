@@ -227,7 +227,7 @@ function reference(type, context) {
   const file =
     Object.keys(MODULES).find((key) => type.filename?.endsWith(`/${key}`)) ?? context.file;
   if (file !== context.file) {
-    const from = `./${MODULES[file].split("/").at(-1).replace(/\.ts$/, ".js")}`;
+    const from = `./${MODULES[file].split("/").at(-1)}`;
     if (!context.imports.has(from)) context.imports.set(from, new Set());
     context.imports.get(from).add(name);
   }

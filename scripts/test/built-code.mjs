@@ -20,11 +20,13 @@ export function builtCodePlugin() {
     name: "built-code",
     enforce: "pre",
     resolveId(specifier, importer) {
-      if (importer === undefined || !/^\..*\.js$/.test(specifier)) return null;
+      if (importer === undefined || !/^\..*\.ts$/.test(specifier)) return null;
       const source = resolve(dirname(importer), specifier);
-      const built = source.replace(/(\/packages\/[^/]+)\/src\//, "$1/dist/");
+      const built = source.replace(/(\/packages\/[^/]+)\/src\//, "$1/dist/").replace(/ts$/, "js");
       // The console's page is bundled, so its modules have no files of their own.
-      return built !== source && existsSync(built) && existsSync(`${built}.map`) ? built : null;
+      return built.includes("/dist/") && existsSync(built) && existsSync(`${built}.map`)
+        ? built
+        : null;
     },
   };
 }

@@ -5,8 +5,8 @@ import { homedir, tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { diskFiles } from "@sagong/apps/project";
 import { type ImportResult, ImportError, importFiles } from "@sagong/compose";
-import { type FlatModel, ourFlatModel, theirFlatModel } from "./comparable-model.js";
-import type { GeneratedProject, Invocation } from "./generate-project.js";
+import { type FlatModel, ourFlatModel, theirFlatModel } from "./comparable-model.ts";
+import type { GeneratedProject, Invocation } from "./generate-project.ts";
 
 export const VERDICTS = {
   same: "have the same model",

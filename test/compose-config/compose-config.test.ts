@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { findTool } from "../support/tools.js";
-import { compareFiles, PLAIN_INVOCATION } from "./compare-project.js";
-import { generateProject } from "./generate-project.js";
-import { ODD_FILES } from "./odd-files.js";
+import { findTool } from "../support/tools.ts";
+import { compareFiles, PLAIN_INVOCATION } from "./compare-project.ts";
+import { generateProject } from "./generate-project.ts";
+import { ODD_FILES } from "./odd-files.ts";
 
 const SEEDS = 40;
 const program = findTool("docker-compose") ?? "";

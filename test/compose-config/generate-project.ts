@@ -3,9 +3,9 @@
  * extended services, anchors, env files, and a way to choose among them. Most projects are valid.
  * Pure.
  */
-import { Dice } from "../fuzz/dice.js";
-import { serviceFields } from "./generate-service.js";
-import { envLines, NAMES } from "./generate-values.js";
+import { Dice } from "../fuzz/dice.ts";
+import { serviceFields } from "./generate-service.ts";
+import { envLines, NAMES } from "./generate-values.ts";
 
 /** The way in which a user calls Compose. Paths are relative to `cwd`. */
 export interface Invocation {

@@ -1,6 +1,6 @@
 /** Generates the fields of a service as YAML, in short and long forms. Pure. */
-import type { Dice } from "../fuzz/dice.js";
-import { commandLine, NAMES, randomlyQuote, template } from "./generate-values.js";
+import type { Dice } from "../fuzz/dice.ts";
+import { commandLine, NAMES, randomlyQuote, template } from "./generate-values.ts";
 
 /** `others` are the services that this one may depend on. */
 type FieldMaker = (dice: Dice, others: readonly string[]) => string;

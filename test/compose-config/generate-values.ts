@@ -1,5 +1,5 @@
 /** Generates texts with variables, and files with variables, in usual and in odd spellings. Pure. */
-import type { Dice } from "../fuzz/dice.js";
+import type { Dice } from "../fuzz/dice.ts";
 
 /** There are only a few names, so that files and fields often use the same variable. */
 export const NAMES = ["A", "B", "C", "D", "DB_PASSWORD"] as const;

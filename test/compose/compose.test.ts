@@ -3,12 +3,12 @@ import { chmodSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { missingForImages } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hasMachines } from "../support/machines.js";
-import { REPEATS_ALL } from "../support/repetitions.js";
-import { findTool } from "../support/tools.js";
-import { PODMAN, SAGONG_DEV } from "./engines.js";
-import { labelOf, linesOf, type Project, readProjects, SUITE_FOLDER } from "./project-file.js";
-import { LIMIT_MS, TestComputer } from "./test-computer.js";
+import { hasMachines } from "../support/machines.ts";
+import { REPEATS_ALL } from "../support/repetitions.ts";
+import { findTool } from "../support/tools.ts";
+import { PODMAN, SAGONG_DEV } from "./engines.ts";
+import { labelOf, linesOf, type Project, readProjects, SUITE_FOLDER } from "./project-file.ts";
+import { LIMIT_MS, TestComputer } from "./test-computer.ts";
 
 /** `npm run verify -- compare-podman` sets this variable. */
 const engineName = process.env["COMPOSE_ENGINE"] === "podman" ? "podman" : "sagong";

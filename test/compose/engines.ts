@@ -1,6 +1,6 @@
 /** The two engines that run the projects: `sagong dev`, and Podman with docker-compose. */
-import { findTool } from "../support/tools.js";
-import type { TestComputer } from "./test-computer.js";
+import { findTool } from "../support/tools.ts";
+import type { TestComputer } from "./test-computer.ts";
 
 export interface Engine {
   /** Builds the image `shell:1`, and starts what all projects need. */

@@ -1,7 +1,7 @@
 /** Reads the projects in `projects/`, and compares their lines. README.md describes the format. */
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { repositoryRoot } from "../support/repository-root.js";
+import { repositoryRoot } from "../support/repository-root.ts";
 
 export const SUITE_FOLDER: string = join(repositoryRoot(), "test/compose");
 

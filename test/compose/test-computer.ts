@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { checkNoMounts } from "@sagong/base/real";
 import { writeShellRoot } from "@sagong/node/testing";
-import { Machine } from "../support/machines.js";
-import { OrdinaryUser } from "../support/ordinary-user.js";
-import { SAGONG } from "../support/sagong-program.js";
-import { type Outcome, run } from "../support/tools.js";
-import { SUITE_FOLDER } from "./project-file.js";
+import { Machine } from "../support/machines.ts";
+import { OrdinaryUser } from "../support/ordinary-user.ts";
+import { SAGONG } from "../support/sagong-program.ts";
+import { type Outcome, run } from "../support/tools.ts";
+import { SUITE_FOLDER } from "./project-file.ts";
 
 export const LIMIT_MS = 280_000;
 

@@ -1,10 +1,10 @@
 /** Tests the web console in a real browser, the way a user of `sagong console` sees it. */
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { checkAccessibility } from "./support/check-accessibility.js";
-import { LocalCluster } from "../support/local-cluster.js";
-import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.js";
-import { findTool } from "../support/tools.js";
+import { checkAccessibility } from "./support/check-accessibility.ts";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.ts";
+import { findTool } from "../support/tools.ts";
 
 const MARKUP = "<img src=x onerror=document.title='taken'>";
 const pod = (name: string, command: readonly string[], more = {}): object => ({

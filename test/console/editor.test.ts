@@ -1,10 +1,10 @@
 /** The YAML editor of the web console in a browser: explanations and suggestions from the schema. */
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { checkAccessibility } from "./support/check-accessibility.js";
-import { LocalCluster } from "../support/local-cluster.js";
-import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.js";
-import { findTool } from "../support/tools.js";
+import { checkAccessibility } from "./support/check-accessibility.ts";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.ts";
+import { findTool } from "../support/tools.ts";
 
 const GROUP = "shop.example";
 const ORDERS = {

@@ -5,12 +5,12 @@
  */
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { checkAccessibility } from "./support/check-accessibility.js";
-import { chooseAction } from "./support/choose-action.js";
-import { LocalCluster } from "../support/local-cluster.js";
-import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.js";
-import { emptyDisk, fillDisk, mountSmallDisk, unmountDisk } from "../support/small-disk.js";
-import { findTool } from "../support/tools.js";
+import { checkAccessibility } from "./support/check-accessibility.ts";
+import { chooseAction } from "./support/choose-action.ts";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.ts";
+import { emptyDisk, fillDisk, mountSmallDisk, unmountDisk } from "../support/small-disk.ts";
+import { findTool } from "../support/tools.ts";
 
 const MEBIBYTE = 1024 * 1024;
 const PROBE = { exec: { command: ["true"] }, periodSeconds: 1 };

@@ -5,13 +5,13 @@ import {
   hasOriginalCluster,
   type OriginalCluster,
   startOriginalCluster,
-} from "../support/original-cluster.js";
-import { findTool } from "../support/tools.js";
-import { deployment, env } from "../why/support/manifests.js";
-import { Site } from "../why/support/site.js";
-import { isUnschedulable } from "../why/support/symptoms.js";
-import { checkAccessibility } from "./support/check-accessibility.js";
-import { openBrowser, openConsole } from "./support/open-console.js";
+} from "../support/original-cluster.ts";
+import { findTool } from "../support/tools.ts";
+import { deployment, env } from "../why/support/manifests.ts";
+import { Site } from "../why/support/site.ts";
+import { isUnschedulable } from "../why/support/symptoms.ts";
+import { checkAccessibility } from "./support/check-accessibility.ts";
+import { openBrowser, openConsole } from "./support/open-console.ts";
 
 const NEEDS_HISTORY = /Undo|Go back in time|Show the cluster before/;
 

@@ -4,11 +4,11 @@ import { type IncomingMessage, request as httpRequest } from "node:http";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { checkAccessibility } from "./support/check-accessibility.js";
-import { chooseAction } from "./support/choose-action.js";
-import { LocalCluster } from "../support/local-cluster.js";
-import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.js";
-import { findTool } from "../support/tools.js";
+import { checkAccessibility } from "./support/check-accessibility.ts";
+import { chooseAction } from "./support/choose-action.ts";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.ts";
+import { findTool } from "../support/tools.ts";
 
 const SERVER =
   "require('http').createServer((_, answer) => answer.end('hello')).listen(8080, process.env.IP)";

@@ -6,11 +6,11 @@ import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { checkAccessibility } from "./support/check-accessibility.js";
-import { EtcdProcess } from "../support/etcd-process.js";
-import { LocalCluster } from "../support/local-cluster.js";
-import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.js";
-import { findTool, run } from "../support/tools.js";
+import { checkAccessibility } from "./support/check-accessibility.ts";
+import { EtcdProcess } from "../support/etcd-process.ts";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.ts";
+import { findTool, run } from "../support/tools.ts";
 
 const TOOLS = ["chromium", "etcd", "etcdctl"] as const;
 const hasTools = TOOLS.every((name) => findTool(name) !== undefined);

@@ -4,10 +4,10 @@
  */
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { checkAccessibility } from "./support/check-accessibility.js";
-import { LocalCluster } from "../support/local-cluster.js";
-import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.js";
-import { findTool } from "../support/tools.js";
+import { checkAccessibility } from "./support/check-accessibility.ts";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.ts";
+import { findTool } from "../support/tools.ts";
 
 const NO_BOX = { x: 0, y: 0, width: 0, height: 0 };
 

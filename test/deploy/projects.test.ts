@@ -2,9 +2,9 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { spawnDaemon } from "../support/spawn-daemon.js";
-import { WEBHOOK, WEBHOOK_URL } from "./journey/witnesses.js";
-import { hasSites, openSite, type Site } from "./support/site.js";
+import { spawnDaemon } from "../support/spawn-daemon.ts";
+import { WEBHOOK, WEBHOOK_URL } from "./journey/witnesses.ts";
+import { hasSites, openSite, type Site } from "./support/site.ts";
 
 const SERVE = { build: "../image", init: true, command: "httpd -f -p 3000 -h /www" };
 const on = (server: string) => ({

@@ -1,7 +1,7 @@
 /** `sagong deploy` with real ssh, apt and systemd, on one bare server. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hasSites, openSite, type Site } from "./support/site.js";
+import { hasSites, openSite, type Site } from "./support/site.ts";
 
 const MANIFEST = "apiVersion: v1\nkind: ConfigMap\nmetadata: { name: shop }\n";
 

@@ -1,11 +1,11 @@
 /** Machines with `--service` and `--firewall`, under systemd 247, 252 and 257. The steps build on each other. */
 import { inspectNode, writeArchive } from "@sagong/orchestrator/archive";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { findArchiveNode } from "../support/archive-node.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { retryUntil } from "../support/until.js";
-import { hasSites, openSite, type Site } from "./support/site.js";
-import type { TestServer } from "./support/test-server.js";
+import { findArchiveNode } from "../support/archive-node.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { retryUntil } from "../support/until.ts";
+import { hasSites, openSite, type Site } from "./support/site.ts";
+import type { TestServer } from "./support/test-server.ts";
 
 const WAIT_MS = 120_000;
 const SAGONG = "cd /srv && sagong";

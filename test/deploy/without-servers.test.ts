@@ -1,11 +1,11 @@
 /** Runs the guide's commands for a deployment without servers, as an ordinary user. */
 import { readFileSync } from "node:fs";
 import { expect, it, onTestFinished } from "vitest";
-import { LIMIT_MS, TestComputer } from "../compose/test-computer.js";
-import { hasDebianPrograms, writePostgresFiles } from "../support/debian-images.js";
-import { hasMachines } from "../support/machines.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { findTool } from "../support/tools.js";
+import { LIMIT_MS, TestComputer } from "../compose/test-computer.ts";
+import { hasDebianPrograms, writePostgresFiles } from "../support/debian-images.ts";
+import { hasMachines } from "../support/machines.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { findTool } from "../support/tools.ts";
 
 const canRun = hasMachines() && findTool("buildah") && findTool("newuidmap");
 

@@ -9,8 +9,8 @@ import {
   Uint,
   type Value,
 } from "@sagong/api/cel";
-import { evaluateRulesOnServer } from "./cel-judge.js";
-import { type Comparison, CheckFailure, tryParse } from "./target.js";
+import { evaluateRulesOnServer } from "./cel-judge.ts";
+import { type Comparison, CheckFailure, tryParse } from "./target.ts";
 
 type Outcome = "is refused" | "fails" | "has our value" | "has another value";
 

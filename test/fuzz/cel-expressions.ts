@@ -1,6 +1,6 @@
 /** Generates CEL expressions of a wanted type, from all functions that the environment declares. */
 import { kubernetesEnvironment, type Overload, typeText } from "@sagong/api/cel";
-import type { Dice } from "./dice.js";
+import type { Dice } from "./dice.ts";
 
 const words = (text: string): string[] => text.split(" ");
 const LITERALS: Readonly<Record<string, readonly string[]>> = {

@@ -10,10 +10,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { hasCode } from "@sagong/base";
-import { EtcdProcess } from "../support/etcd-process.js";
-import { createKubeApiServer, type KubeApiServer } from "../support/kube-apiserver.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { findTool } from "../support/tools.js";
+import { EtcdProcess } from "../support/etcd-process.ts";
+import { createKubeApiServer, type KubeApiServer } from "../support/kube-apiserver.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { findTool } from "../support/tools.ts";
 
 interface Status {
   readonly message?: string;

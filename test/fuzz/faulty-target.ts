@@ -1,5 +1,5 @@
 /** A target with deliberate faults, for the test of the fuzzer itself. */
-import type { Target } from "./target.js";
+import type { Target } from "./target.ts";
 
 let cases = 0;
 

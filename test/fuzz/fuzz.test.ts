@@ -2,9 +2,9 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { expect, it } from "vitest";
-import { SHORT_CASES } from "./all-targets.js";
-import { findingText } from "./report.js";
-import { runTarget, targetModule } from "./run-target.js";
+import { SHORT_CASES } from "./all-targets.ts";
+import { findingText } from "./report.ts";
+import { runTarget, targetModule } from "./run-target.ts";
 
 it.each(Object.entries(SHORT_CASES))("fuzzing %s finds no bug in %i cases", async (name, cases) => {
   const result = await runTarget(targetModule(name), { seed: 1, cases, isLong: false });

@@ -1,6 +1,6 @@
 /** Header lists for the targets of HTTP/2 and HPACK. */
 import type { HeaderField } from "@sagong/rpc/parsers";
-import type { Dice } from "./dice.js";
+import type { Dice } from "./dice.ts";
 
 export const REQUEST: readonly HeaderField[] = [
   { name: ":method", value: "POST" },

@@ -1,5 +1,5 @@
 /** JSON texts with the numbers, keys and escapes that parsers get wrong. */
-import type { Dice } from "./dice.js";
+import type { Dice } from "./dice.ts";
 
 const NUMBERS =
   "0 -0 1 -1 1.5 1.0 1e3 1E+2 0.1e1 1e-7 1e999 9007199254740993 -9223372036854775808 9223372036854775808 0.12345678901234567".split(

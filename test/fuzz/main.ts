@@ -2,9 +2,9 @@
 import { randomInt } from "node:crypto";
 import { parseArgs } from "node:util";
 import { errorText } from "@sagong/base";
-import { SHORT_CASES } from "./all-targets.js";
-import { findingText, HEADING, resultRow } from "./report.js";
-import { type Finding, runTarget, targetModule } from "./run-target.js";
+import { SHORT_CASES } from "./all-targets.ts";
+import { findingText, HEADING, resultRow } from "./report.ts";
+import { type Finding, runTarget, targetModule } from "./run-target.ts";
 
 const NAMES = Object.keys(SHORT_CASES);
 

@@ -1,5 +1,5 @@
 /** Damages valid input: single bytes, length fields, whole parts, and words of the format. */
-import type { Dice } from "./dice.js";
+import type { Dice } from "./dice.ts";
 
 /** Repeating a part may grow an input to at most this size. */
 const GROWN_BYTES_MAX = 256 * 1024;

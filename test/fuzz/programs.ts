@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { repositoryRoot } from "../support/repository-root.js";
-import { type Comparison, type Difference, CheckFailure } from "./target.js";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { type Comparison, type Difference, CheckFailure } from "./target.ts";
 
 export interface ProgramResult {
   readonly isOk: boolean;

@@ -1,5 +1,5 @@
 /** Texts of findings and results. */
-import type { Finding, RunResult } from "./run-target.js";
+import type { Finding, RunResult } from "./run-target.ts";
 
 const SHOWN_BYTES = 400;
 

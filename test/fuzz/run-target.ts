@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { Worker } from "node:worker_threads";
-import { repositoryRoot } from "../support/repository-root.js";
-import { Progress } from "./progress.js";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { Progress } from "./progress.ts";
 
 export interface RunOptions {
   /** Seed of the first case. Each further case uses the next seed. */

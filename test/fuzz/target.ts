@@ -1,6 +1,6 @@
 /** The interface between the fuzzer and one parser, and the checks that targets share. */
 import { inspect, isDeepStrictEqual } from "node:util";
-import type { Dice } from "./dice.js";
+import type { Dice } from "./dice.ts";
 
 export interface Target {
   /** Makes the case of a seed. */

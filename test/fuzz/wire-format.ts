@@ -1,8 +1,8 @@
 /** Damages protobuf messages by their structure, with correct lengths around the damage. */
 import { MessageDecodeError, Reader, Writer } from "@sagong/rpc/message";
-import type { Dice } from "./dice.js";
-import { mutate } from "./mutate.js";
-import { tryParse } from "./target.js";
+import type { Dice } from "./dice.ts";
+import { mutate } from "./mutate.ts";
+import { tryParse } from "./target.ts";
 
 export interface Field {
   readonly tag: number;

@@ -1,11 +1,11 @@
 /** Runs the cases of one target in a thread that can be stopped, and posts each kind of finding once. */
 import { getHeapStatistics } from "node:v8";
 import { parentPort, workerData } from "node:worker_threads";
-import { Dice } from "./dice.js";
-import { Progress } from "./progress.js";
-import { cpuMs, type Finding, type WorkerData } from "./run-target.js";
-import { shrink } from "./shrink.js";
-import { type FuzzCase, CheckFailure, type Target } from "./target.js";
+import { Dice } from "./dice.ts";
+import { Progress } from "./progress.ts";
+import { cpuMs, type Finding, type WorkerData } from "./run-target.ts";
+import { shrink } from "./shrink.ts";
+import { type FuzzCase, CheckFailure, type Target } from "./target.ts";
 
 /**
  * Bytes of buffers that one case may allocate, in total for both implementations and all checks.

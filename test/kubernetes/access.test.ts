@@ -20,10 +20,10 @@ import { AlarmAction, AlarmType, ClusterService, createEtcdClient } from "@sagon
 import { HTTP_ROUTES, servedMethods } from "@sagong/kv/testing";
 import { AGENT_ROUTES } from "@sagong/node";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 import {
   type AnyMethod,
   type Credentials,
@@ -31,7 +31,7 @@ import {
   tryGrpc,
   tryHttp,
   type Verdict,
-} from "./support/access-attempts.js";
+} from "./support/access-attempts.ts";
 
 const PAGE = readFileSync(`${repositoryRoot()}/docs/reference/operate/access.md`, "utf8");
 const OFFSET = 3_000;

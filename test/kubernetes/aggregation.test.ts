@@ -6,9 +6,9 @@
 import { readFileSync } from "node:fs";
 import { type ExtensionServer, startExtensionServer } from "@sagong/fixtures/extension-server";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const LIMIT_MS = 60_000;
 /** The autoscaler checks every 15 seconds. On a busy machine everything else takes longer. */

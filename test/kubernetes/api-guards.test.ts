@@ -9,10 +9,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { storeCluster, type StoreProcess } from "../support/store-process.js";
-import { findTool, run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { SAGONG } from "../support/sagong-program.js";
+import { storeCluster, type StoreProcess } from "../support/store-process.ts";
+import { findTool, run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { SAGONG } from "../support/sagong-program.ts";
 
 const kubectl = findTool("kubectl");
 const LIMIT_MS = 100_000;

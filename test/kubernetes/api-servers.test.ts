@@ -11,11 +11,11 @@ import type { KubeObject } from "@sagong/api";
 import { freePorts } from "@sagong/base/testing";
 import { type ClusterClient, connectCluster } from "@sagong/orchestrator/client";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { type SecuredEtcd, startSecuredEtcd } from "./support/secured-etcd.js";
-import { SAGONG } from "../support/sagong-program.js";
-import { spawnDaemon } from "../support/spawn-daemon.js";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { type SecuredEtcd, startSecuredEtcd } from "./support/secured-etcd.ts";
+import { SAGONG } from "../support/sagong-program.ts";
+import { spawnDaemon } from "../support/spawn-daemon.ts";
 
 const LIMIT_MS = 60_000;
 const hasTools = (["etcd", "etcdctl", "openssl"] as const).every((name) => findTool(name));

@@ -1,8 +1,8 @@
 /** Everyday use of `@kubernetes/client-node`: typed calls, patches, informers, streams. */
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { findModule, run } from "../support/tools.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { findModule, run } from "../support/tools.ts";
 
 const PROGRAM = fileURLToPath(new URL("support/client-node-program.mjs", import.meta.url));
 const PORT = 26_570;

@@ -7,10 +7,10 @@ import { spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { emptyDisk, fillDisk, mountSmallDisk, unmountDisk } from "../support/small-disk.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { emptyDisk, fillDisk, mountSmallDisk, unmountDisk } from "../support/small-disk.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const hasTools = findTool("kubectl") !== undefined && findTool("etcdctl") !== undefined;
 const LIMIT_MS = 60_000;

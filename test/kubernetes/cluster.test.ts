@@ -7,9 +7,9 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster, listProcesses } from "../support/local-cluster.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { LocalCluster, listProcesses } from "../support/local-cluster.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const WEB = fileURLToPath(new URL("../support/web.yaml", import.meta.url));
 const hasTools = findTool("kubectl") !== undefined && findTool("etcdctl") !== undefined;

@@ -5,10 +5,10 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { SAGONG } from "../support/sagong-program.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { SAGONG } from "../support/sagong-program.ts";
 
 const LEASE = ["-n", "kube-system", "get", "lease", "kube-controller-manager"] as const;
 const HOLDER = ["-o", "jsonpath={.spec.holderIdentity}"] as const;

@@ -7,9 +7,9 @@ import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { splitComponents } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster, listProcesses } from "../support/local-cluster.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { LocalCluster, listProcesses } from "../support/local-cluster.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const WORK = fileURLToPath(new URL("support/controller-work.yaml", import.meta.url));
 const LIMIT_MS = 60_000;

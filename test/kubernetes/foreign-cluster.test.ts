@@ -10,11 +10,11 @@ import {
   hasOriginalCluster,
   type OriginalCluster,
   startOriginalCluster,
-} from "../support/original-cluster.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { SAGONG } from "../support/sagong-program.js";
-import { findTool, run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+} from "../support/original-cluster.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { SAGONG } from "../support/sagong-program.ts";
+import { findTool, run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const WAIT_MS = 120_000;
 const PROGRAMS: Readonly<Record<string, string | undefined>> = {

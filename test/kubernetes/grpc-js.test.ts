@@ -1,7 +1,7 @@
 /** The main job on the reference transport: the members and the API server speak through grpc-js. */
 import { expect, it, onTestFinished } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { runMainJob, startOnFreePorts } from "../support/main-job.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { runMainJob, startOnFreePorts } from "../support/main-job.ts";
 
 const LIMIT_MS = 240_000;
 

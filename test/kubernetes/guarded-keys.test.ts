@@ -5,9 +5,9 @@
  */
 import { statSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { findTool, type Outcome } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { findTool, type Outcome } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const SECRET = "/registry/secrets/default/password";
 /** Timeout for a command. It takes a second on an idle machine. */

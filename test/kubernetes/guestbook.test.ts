@@ -6,12 +6,12 @@
 import { get } from "node:http";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Browser } from "./support/browser.js";
-import { LocalCluster } from "../support/local-cluster.js";
-import { hasMachines } from "../support/machines.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { Browser } from "./support/browser.ts";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { hasMachines } from "../support/machines.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const PORT_OFFSET = 6_000;
 const PAGE = `http://guestbook.localhost:${10_080 + PORT_OFFSET}/`;

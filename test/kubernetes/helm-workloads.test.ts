@@ -5,9 +5,9 @@
  */
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { findTool, type Outcome, run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { findTool, type Outcome, run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const CHART = fileURLToPath(new URL("support/charts/ledger", import.meta.url));
 const PORT_OFFSET = 3_000;

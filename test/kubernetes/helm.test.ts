@@ -5,8 +5,8 @@
 import { mkdirSync, symlinkSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { findTool, type Outcome, run, type Tool } from "../support/tools.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { findTool, type Outcome, run, type Tool } from "../support/tools.ts";
 
 const CHART = fileURLToPath(new URL("support/charts/shop", import.meta.url));
 const PORT_OFFSET = 3_000;

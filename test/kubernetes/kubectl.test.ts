@@ -7,9 +7,9 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { findTool, type Outcome } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { findTool, type Outcome } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const POD_STATES = fileURLToPath(new URL("support/pod-states.yaml", import.meta.url));
 const APPLIED = readFileSync(new URL("support/apply-before.yaml", import.meta.url), "utf8");

@@ -15,9 +15,9 @@ import { ApiCalls, discover, type ServerResource } from "@sagong/client/objects"
 import { findKubeconfig, RestConnection } from "@sagong/client/rest";
 import { startCluster } from "@sagong/orchestrator/testing";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { type Agent, connectAgent } from "../support/mcp-agent.js";
-import { TEST_SEED } from "../support/test-seed.js";
-import { smallestObject } from "./support/smallest-object.js";
+import { type Agent, connectAgent } from "../support/mcp-agent.ts";
+import { TEST_SEED } from "../support/test-seed.ts";
+import { smallestObject } from "./support/smallest-object.ts";
 
 const ALL_APIS = "api/all=true";
 const random = seededRandom(TEST_SEED);

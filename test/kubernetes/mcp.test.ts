@@ -13,12 +13,12 @@ import { ApiCalls } from "@sagong/client/objects";
 import { findKubeconfig, RestConnection } from "@sagong/client/rest";
 import { startCluster } from "@sagong/orchestrator/testing";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { type Agent, connectAgent } from "../support/mcp-agent.js";
-import { hasOriginalCluster, startOriginalCluster } from "../support/original-cluster.js";
-import { REPEATS_ALL } from "../support/repetitions.js";
-import { SAGONG } from "../support/sagong-program.js";
-import { run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { type Agent, connectAgent } from "../support/mcp-agent.ts";
+import { hasOriginalCluster, startOriginalCluster } from "../support/original-cluster.ts";
+import { REPEATS_ALL } from "../support/repetitions.ts";
+import { SAGONG } from "../support/sagong-program.ts";
+import { run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const SERVERS = REPEATS_ALL && hasOriginalCluster() ? ["Sagong", "kube-apiserver"] : ["Sagong"];
 const LIMIT_BYTES = 12_000;

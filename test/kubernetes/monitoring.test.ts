@@ -9,12 +9,12 @@ import { dirname } from "node:path";
 import { freePorts } from "@sagong/base/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { DASHBOARD_SERIES } from "./support/dashboard-series.js";
-import { LocalCluster } from "../support/local-cluster.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { findTool, run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { spawnDaemon } from "../support/spawn-daemon.js";
+import { DASHBOARD_SERIES } from "./support/dashboard-series.ts";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { findTool, run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { spawnDaemon } from "../support/spawn-daemon.ts";
 
 const PORT_OFFSET = 4_000;
 /** The port offset that the page's command uses. */

@@ -9,11 +9,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { connect as connectTls, type TLSSocket } from "node:tls";
 import { randomBelow, seededRandom } from "@sagong/base";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { pick } from "../support/pick.js";
-import { TEST_SEED } from "../support/test-seed.js";
-import { run } from "../support/tools.js";
-import { drawOddRequest } from "./support/odd-requests.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { pick } from "../support/pick.ts";
+import { TEST_SEED } from "../support/test-seed.ts";
+import { run } from "../support/tools.ts";
+import { drawOddRequest } from "./support/odd-requests.ts";
 
 const ROUNDS = 20;
 const ODD_CLIENTS = 24;

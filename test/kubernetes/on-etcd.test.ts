@@ -8,9 +8,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { findTool, type Outcome, run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { SAGONG } from "../support/sagong-program.js";
+import { findTool, type Outcome, run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { SAGONG } from "../support/sagong-program.ts";
 
 const WEB = fileURLToPath(new URL("../support/web.yaml", import.meta.url));
 const hasTools = findTool("kubectl") !== undefined && findTool("etcd") !== undefined;

@@ -7,10 +7,10 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { writeSelfSignedCertificate } from "../support/self-signed.js";
-import { findModule, findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { writeSelfSignedCertificate } from "../support/self-signed.ts";
+import { findModule, findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const FOLDER = fileURLToPath(new URL("support/operator/", import.meta.url));
 const SERVICE = "operator.sites-system.svc";

@@ -10,9 +10,9 @@ import { fileURLToPath } from "node:url";
 import { realClock } from "@sagong/base/real";
 import { openPki, writeKubeconfig } from "@sagong/client/pki";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { findTool, type Outcome, run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { SAGONG } from "../support/sagong-program.js";
+import { findTool, type Outcome, run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { SAGONG } from "../support/sagong-program.ts";
 
 const WEB = fileURLToPath(new URL("../support/web.yaml", import.meta.url));
 const programs = ["kubectl", "kube-controller-manager", "kube-scheduler"] as const;

@@ -6,10 +6,10 @@ import {
   hasOriginalCluster,
   type OriginalCluster,
   startOriginalCluster,
-} from "../support/original-cluster.js";
-import { SAGONG } from "../support/sagong-program.js";
-import { run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+} from "../support/original-cluster.ts";
+import { SAGONG } from "../support/sagong-program.ts";
+import { run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const LIMIT_MS = 180_000;
 const ADMISSION = "admissionregistration.k8s.io";

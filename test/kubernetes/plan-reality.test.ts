@@ -1,8 +1,8 @@
 /** A few changes of `npm run verify -- plan`, which compares predictions with a real cluster. */
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { repositoryRoot } from "../support/repository-root.js";
-import { run } from "../support/tools.js";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { run } from "../support/tools.ts";
 
 const LIMIT_MS = 300_000;
 

@@ -14,12 +14,12 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { removeTreeSync } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { REPEATS_ALL } from "../support/repetitions.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { isAsExpected, parseScenario } from "../support/scenario.js";
-import { findTool, run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { REPEATS_ALL } from "../support/repetitions.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { isAsExpected, parseScenario } from "../support/scenario.ts";
+import { findTool, run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const FOLDER = join(repositoryRoot(), "test/kubernetes/scenarios");
 const LIMIT_MS = 60_000;

@@ -1,8 +1,8 @@
 /** Everyday use of `kubectl apply --server-side`, including objects from client-side apply. */
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { findTool } from "../support/tools.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { findTool } from "../support/tools.ts";
 
 /** The objects do not need to run. */
 const BEFORE = readFileSync(new URL("support/apply-before.yaml", import.meta.url), "utf8").replace(

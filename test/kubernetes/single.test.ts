@@ -5,9 +5,9 @@ import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { removeTreeSync } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster, listProcesses } from "../support/local-cluster.js";
-import { findTool, type Outcome, run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { LocalCluster, listProcesses } from "../support/local-cluster.ts";
+import { findTool, type Outcome, run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 /** Timeout for a command. It takes a second on an idle machine. */
 const COMMAND_MS = 200_000;

@@ -9,9 +9,9 @@ import { fileURLToPath } from "node:url";
 import { findKubeconfig } from "@sagong/client/rest";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
-import { LocalCluster, listProcesses } from "../support/local-cluster.js";
-import { findTool, type Outcome } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { LocalCluster, listProcesses } from "../support/local-cluster.ts";
+import { findTool, type Outcome } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const POD = fileURLToPath(new URL("support/streams-pod.yaml", import.meta.url));
 const LIMIT_MS = 40_000;

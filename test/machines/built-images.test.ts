@@ -7,11 +7,11 @@ import { removeTreeSync } from "@sagong/base/real";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { startCluster } from "@sagong/orchestrator/testing";
 import { expect, it, onTestFinished } from "vitest";
-import { hasMachines, Machine } from "../support/machines.js";
-import { findTool, run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { SAGONG } from "../support/sagong-program.js";
-import { spawnDaemon } from "../support/spawn-daemon.js";
+import { hasMachines, Machine } from "../support/machines.ts";
+import { findTool, run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { SAGONG } from "../support/sagong-program.ts";
+import { spawnDaemon } from "../support/spawn-daemon.ts";
 
 const DOCKERFILE = `FROM scratch
 COPY root /

@@ -6,10 +6,10 @@
 import { once } from "node:events";
 import { renameSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ControlPlane, SAGONG, WAIT_MS } from "./support/control-plane.js";
-import { hasMachines, type Machine } from "../support/machines.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { ControlPlane, SAGONG, WAIT_MS } from "./support/control-plane.ts";
+import { hasMachines, type Machine } from "../support/machines.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const kubectlPath = findTool("kubectl");
 const TEST_MS = 600_000;

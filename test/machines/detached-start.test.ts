@@ -5,9 +5,9 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { removeTreeSync } from "@sagong/base/real";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { listProcesses } from "../support/local-cluster.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { run } from "../support/tools.js";
+import { listProcesses } from "../support/local-cluster.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { run } from "../support/tools.ts";
 
 const PORT_OFFSET = 6_000;
 const START = [

@@ -12,11 +12,11 @@ import { removeTreeSync } from "@sagong/base/real";
 import { freePorts } from "@sagong/base/testing";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { listProcesses } from "../support/local-cluster.js";
-import { hasMachines } from "../support/machines.js";
-import { findTool, type Outcome, run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { SAGONG } from "../support/sagong-program.js";
+import { listProcesses } from "../support/local-cluster.ts";
+import { hasMachines } from "../support/machines.ts";
+import { findTool, type Outcome, run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { SAGONG } from "../support/sagong-program.ts";
 
 const LIMIT_MS = 240_000;
 const missing =

@@ -12,10 +12,10 @@ import {
   type Report,
   reportOf,
   SILENT_ADDRESS,
-} from "../support/doctor-machine.js";
-import { hasMachines } from "../support/machines.js";
-import { OrdinaryUser } from "../support/ordinary-user.js";
-import { writeSelfSignedCertificate } from "../support/self-signed.js";
+} from "../support/doctor-machine.ts";
+import { hasMachines } from "../support/machines.ts";
+import { OrdinaryUser } from "../support/ordinary-user.ts";
+import { writeSelfSignedCertificate } from "../support/self-signed.ts";
 
 interface BrokenMachine {
   readonly title: string;

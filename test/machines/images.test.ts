@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { removeTreeSync } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { findTool, type Outcome, run } from "../support/tools.js";
-import { SAGONG } from "../support/sagong-program.js";
+import { findTool, type Outcome, run } from "../support/tools.ts";
+import { SAGONG } from "../support/sagong-program.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-image-commands-"));
 const words = ["registry", "--listen", "127.0.0.1:0", "--data-dir", join(dir, "registry")];

@@ -10,11 +10,11 @@ import { join } from "node:path";
 import { removeTreeSync } from "@sagong/base/real";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { hasMachines } from "../support/machines.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { BASE_IMAGE, openPodmanMachine, type PodmanMachine } from "./support/podman-machine.js";
+import { hasMachines } from "../support/machines.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { BASE_IMAGE, openPodmanMachine, type PodmanMachine } from "./support/podman-machine.ts";
 
 const SAGONG = `${process.execPath} ${join(repositoryRoot(), "packages/cli/bin/sagong.mjs")}`;
 const LIMIT_MS = 400_000;

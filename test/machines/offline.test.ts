@@ -9,9 +9,9 @@ import { removeTreeSync } from "@sagong/base/real";
 import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { findTool } from "../support/tools.js";
-import { SAGONG } from "../support/sagong-program.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { findTool } from "../support/tools.ts";
+import { SAGONG } from "../support/sagong-program.ts";
 
 const LIMIT_MS = 120_000;
 const kubectlPath = findTool("kubectl");

@@ -2,9 +2,9 @@
  * Runs every command on the pages for operators in order, and compares the output with the page.
  */
 import { afterEach, describe, expect, it } from "vitest";
-import { PageShell, readPages } from "./support/page-shell.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { PageShell, readPages } from "./support/page-shell.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const PAGES = [
   ["store/operating", "operate/backups", "store/recovery"],

@@ -10,9 +10,9 @@ import { join } from "node:path";
 import { removeTreeSync } from "@sagong/base/real";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { findTool, run } from "../support/tools.js";
-import { SAGONG } from "../support/sagong-program.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { findTool, run } from "../support/tools.ts";
+import { SAGONG } from "../support/sagong-program.ts";
 
 const LIMIT_MS = 120_000;
 const missing = missingForImages(process.env);

@@ -1,12 +1,12 @@
 /** One quick test for each quirk that has broken a start. `npm run verify -- matrix --seeds` combines them. */
 import { writeFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { DoctorMachine, reportOf } from "../support/doctor-machine.js";
-import { hasMachines } from "../support/machines.js";
-import { OrdinaryUser } from "../support/ordinary-user.js";
-import { SAGONG } from "../support/sagong-program.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { DoctorMachine, reportOf } from "../support/doctor-machine.ts";
+import { hasMachines } from "../support/machines.ts";
+import { OrdinaryUser } from "../support/ordinary-user.ts";
+import { SAGONG } from "../support/sagong-program.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const WAIT_MS = 60_000;
 const POD = {

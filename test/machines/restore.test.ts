@@ -4,10 +4,10 @@
  */
 import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ControlPlane, SAGONG, WAIT_MS } from "./support/control-plane.js";
-import { hasMachines } from "../support/machines.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { ControlPlane, SAGONG, WAIT_MS } from "./support/control-plane.ts";
+import { hasMachines } from "../support/machines.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const TEST_MS = 600_000;
 const PASSWORD = { secretKeyRef: { name: "login", key: "password" } };

@@ -7,11 +7,11 @@ import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { removeTreeSync } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { spawnDaemon } from "../support/spawn-daemon.js";
+import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { spawnDaemon } from "../support/spawn-daemon.ts";
 
 const SAGONG = `${process.execPath} ${repositoryRoot()}/packages/cli/bin/sagong.mjs`;
 const kubectl = findTool("kubectl");

@@ -15,13 +15,13 @@ import {
   hasDebianPrograms,
   writeNginxFiles,
   writePostgresFiles,
-} from "../support/debian-images.js";
-import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { SAGONG } from "../support/sagong-program.js";
-import { spawnDaemon } from "../support/spawn-daemon.js";
+} from "../support/debian-images.ts";
+import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { SAGONG } from "../support/sagong-program.ts";
+import { spawnDaemon } from "../support/spawn-daemon.ts";
 
 const MANIFEST = join(repositoryRoot(), "test/machines/support/shop.yaml");
 const WAIT_MS = 120_000;

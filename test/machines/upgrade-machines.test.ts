@@ -11,12 +11,12 @@ import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { removeTreeSync } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ControlPlane, SAGONG, WAIT_MS } from "./support/control-plane.js";
-import { hasMachines } from "../support/machines.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { spreadDeployment } from "./support/spread-deployment.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { ControlPlane, SAGONG, WAIT_MS } from "./support/control-plane.ts";
+import { hasMachines } from "../support/machines.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { spreadDeployment } from "./support/spread-deployment.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const kubectl = findTool("kubectl");
 const TEST_MS = 600_000;

@@ -8,9 +8,9 @@ import { join } from "node:path";
 import { removeTreeSync } from "@sagong/base/real";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { type ReadableCheckout, readableCheckout } from "../support/readable-checkout.js";
-import { findTool, run } from "../support/tools.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { type ReadableCheckout, readableCheckout } from "../support/readable-checkout.ts";
+import { findTool, run } from "../support/tools.ts";
 
 const LIMIT_MS = 120_000;
 /** An unused user id. It is not listed in any user file, and does not need to be. */

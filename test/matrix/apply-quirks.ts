@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { basename } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { makeTopGroup, readCgroupFacts } from "@sagong/node/testing";
-import type { DrawnMachine, Quirks } from "./draw-machine.js";
-import { variablesOf } from "./prepare-machine.js";
-import type { OpenedMachine } from "./run-row.js";
-import { Shell } from "./shell.js";
+import type { DrawnMachine, Quirks } from "./draw-machine.ts";
+import { variablesOf } from "./prepare-machine.ts";
+import type { OpenedMachine } from "./run-row.ts";
+import { Shell } from "./shell.ts";
 
 export interface QuirkyMachine {
   /** Still has the programs that the user lacks, and no limits. */

@@ -6,12 +6,12 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { availableParallelism, loadavg } from "node:os";
-import { repositoryRoot } from "../support/repository-root.js";
-import { applyQuirks, type QuirkyMachine } from "./apply-quirks.js";
-import type { DrawnMachine, Quirks } from "./draw-machine.js";
-import { checkNeighbours, type Neighbourhood } from "./neighbours.js";
-import { networkFlagOf } from "./rows.js";
-import { withMachine } from "./run-row.js";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { applyQuirks, type QuirkyMachine } from "./apply-quirks.ts";
+import type { DrawnMachine, Quirks } from "./draw-machine.ts";
+import { checkNeighbours, type Neighbourhood } from "./neighbours.ts";
+import { networkFlagOf } from "./rows.ts";
+import { withMachine } from "./run-row.ts";
 import {
   describeCluster,
   eventually,
@@ -19,8 +19,8 @@ import {
   expectNoLeftovers,
   IMAGE,
   REGISTRY,
-} from "./scenario.js";
-import { Shell } from "./shell.js";
+} from "./scenario.ts";
+import { Shell } from "./shell.ts";
 
 type Stage = Neighbourhood & QuirkyMachine & DrawnMachine;
 

@@ -1,6 +1,6 @@
 /** Draws a machine by seed: a row of the matrix, and the quirks that other people's machines have. Pure. */
 import { randomBelow, seededRandom } from "@sagong/base";
-import { DIMENSIONS, nameOf, type Row } from "./rows.js";
+import { DIMENSIONS, nameOf, type Row } from "./rows.ts";
 
 /** The first value of each quirk is the usual one. */
 export const QUIRKS = {

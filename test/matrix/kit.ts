@@ -17,11 +17,11 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
-import { hasMachines, Machine } from "../support/machines.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { findTool } from "../support/tools.js";
-import { IMAGE_PATH, MARKER, PAGE, REGISTRY_PORT, startRegistry } from "./outside.js";
-import { Shell } from "./shell.js";
+import { hasMachines, Machine } from "../support/machines.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { findTool } from "../support/tools.ts";
+import { IMAGE_PATH, MARKER, PAGE, REGISTRY_PORT, startRegistry } from "./outside.ts";
+import { Shell } from "./shell.ts";
 
 const TOOLS = `${repositoryRoot()}/.tools`;
 const RUNC = "recent-runc";

@@ -1,5 +1,5 @@
 /** Runs the main job inside a test machine. Arguments: the cluster's folder, and the image of the pods. */
-import { runMainJob } from "../support/main-job.js";
+import { runMainJob } from "../support/main-job.ts";
 
 const [dataDir = "", image] = process.argv.slice(2);
 const kubeconfig = `${dataDir}/kubeconfig`;

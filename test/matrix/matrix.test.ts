@@ -1,9 +1,9 @@
 /** One scenario on the kinds of machines that people have. `npm run verify -- matrix` runs other rows. */
 import { rmSync } from "node:fs";
 import { afterAll, beforeAll, describe, it } from "vitest";
-import { canRunMatrix, makeKit } from "./kit.js";
-import { nameOf, ROWS } from "./rows.js";
-import { runRow } from "./run-row.js";
+import { canRunMatrix, makeKit } from "./kit.ts";
+import { nameOf, ROWS } from "./rows.ts";
+import { runRow } from "./run-row.ts";
 
 const LIMIT_MS = 600_000;
 

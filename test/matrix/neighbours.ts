@@ -4,10 +4,10 @@
  * A path or a port that is only hard to guess does not count as protected.
  */
 import assert from "node:assert/strict";
-import { pod } from "./app-objects.js";
-import { MACHINE_ADDRESS, MARKER } from "./outside.js";
-import { eventually, type ScenarioContext, WAIT_MS } from "./scenario.js";
-import type { Shell } from "./shell.js";
+import { pod } from "./app-objects.ts";
+import { MACHINE_ADDRESS, MARKER } from "./outside.ts";
+import { eventually, type ScenarioContext, WAIT_MS } from "./scenario.ts";
+import type { Shell } from "./shell.ts";
 
 export interface Neighbourhood extends ScenarioContext {
   /** Root of the other computer. */

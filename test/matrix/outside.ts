@@ -5,10 +5,10 @@
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { Machine } from "../support/machines.js";
-import { retryUntil } from "../support/until.js";
-import { FAR_ROUND_TRIP_MS, type Row } from "./rows.js";
-import { COMMAND_MS, POLL_MS, Shell } from "./shell.js";
+import { Machine } from "../support/machines.ts";
+import { retryUntil } from "../support/until.ts";
+import { FAR_ROUND_TRIP_MS, type Row } from "./rows.ts";
+import { COMMAND_MS, POLL_MS, Shell } from "./shell.ts";
 
 /** Addresses for documentation (RFC 5737, RFC 3849). */
 export const OUTSIDE_ADDRESS = "198.51.100.1";

@@ -9,9 +9,9 @@ import {
   OUTSIDE_ADDRESS,
   REGISTRY_NAME,
   REGISTRY_PORT,
-} from "./outside.js";
-import { FAR_ROUND_TRIP_MS, type Row } from "./rows.js";
-import type { Shell } from "./shell.js";
+} from "./outside.ts";
+import { FAR_ROUND_TRIP_MS, type Row } from "./rows.ts";
+import type { Shell } from "./shell.ts";
 
 /** Debian's PATH for users other than root. */
 const USER_PATH = "/usr/local/bin:/usr/bin:/bin";

@@ -2,14 +2,14 @@
 import { chmodSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { removeTreeSync } from "@sagong/base/real";
-import { Machine } from "../support/machines.js";
-import { OrdinaryUser } from "../support/ordinary-user.js";
-import { checkNeighbours } from "./neighbours.js";
-import { openExternalNetwork, OUTSIDE_ADDRESS } from "./outside.js";
-import { prepareMachine, variablesOf } from "./prepare-machine.js";
-import type { Row } from "./rows.js";
-import { IMAGE, runScenario } from "./scenario.js";
-import { Shell } from "./shell.js";
+import { Machine } from "../support/machines.ts";
+import { OrdinaryUser } from "../support/ordinary-user.ts";
+import { checkNeighbours } from "./neighbours.ts";
+import { openExternalNetwork, OUTSIDE_ADDRESS } from "./outside.ts";
+import { prepareMachine, variablesOf } from "./prepare-machine.ts";
+import type { Row } from "./rows.ts";
+import { IMAGE, runScenario } from "./scenario.ts";
+import { Shell } from "./shell.ts";
 
 export interface OpenedMachine {
   readonly kit: string;

@@ -4,12 +4,12 @@
  */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { retryUntil } from "../support/until.js";
-import { appObjects } from "./app-objects.js";
-import { IMAGE_PATH, PAGE, REGISTRY_NAME, REGISTRY_PORT } from "./outside.js";
-import { networkFlagOf, type Row } from "./rows.js";
-import { POLL_MS, type Shell } from "./shell.js";
-import { assertNoNewLeftovers, groupsInUse, readLeftovers } from "./traces.js";
+import { retryUntil } from "../support/until.ts";
+import { appObjects } from "./app-objects.ts";
+import { IMAGE_PATH, PAGE, REGISTRY_NAME, REGISTRY_PORT } from "./outside.ts";
+import { networkFlagOf, type Row } from "./rows.ts";
+import { POLL_MS, type Shell } from "./shell.ts";
+import { assertNoNewLeftovers, groupsInUse, readLeftovers } from "./traces.ts";
 
 export interface ScenarioContext {
   readonly row: Row;

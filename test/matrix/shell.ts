@@ -1,5 +1,5 @@
 /** A shell of one user on a test machine. */
-import { type Outcome, run, type RunOptions } from "../support/tools.js";
+import { type Outcome, run, type RunOptions } from "../support/tools.ts";
 
 /** Time for one command. An emulated machine needs minutes for some. */
 export const COMMAND_MS = 300_000;

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname } from "node:path";
-import type { Shell } from "./shell.js";
+import type { Shell } from "./shell.ts";
 
 /** Kind of trace → the command line that lists them, one per line. */
 const LISTS = {

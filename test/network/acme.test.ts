@@ -25,9 +25,9 @@ import {
   type TestContext,
   vi,
 } from "vitest";
-import { findTool } from "../support/tools.js";
-import { type BoulderCertificate, BoulderOrders } from "./support/boulder-orders.js";
-import { startPebble } from "./support/pebble.js";
+import { findTool } from "../support/tools.ts";
+import { type BoulderCertificate, BoulderOrders } from "./support/boulder-orders.ts";
+import { startPebble } from "./support/pebble.ts";
 
 const clock = realClock();
 const namespace = "default";

@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { canCreateNetworkNamespaces } from "@sagong/base/testing";
 import { describe, expect, it } from "vitest";
-import { repositoryRoot } from "../support/repository-root.js";
-import { run } from "../support/tools.js";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { run } from "../support/tools.ts";
 
 /** Timeout for one whole cluster per proxy on a busy machine. */
 const TIMEOUT_MS = 300_000;

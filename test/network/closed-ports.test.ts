@@ -8,8 +8,8 @@ import { openMemoryCluster } from "@sagong/insight/fork";
 import { Nftables } from "@sagong/network/nftables";
 import { Firewall, FIREWALL_ALLOW } from "@sagong/orchestrator/parts";
 import { expect, it, onTestFinished } from "vitest";
-import { hasMachines, type Machine, openLan } from "../support/machines.js";
-import { retryUntil } from "../support/until.js";
+import { hasMachines, type Machine, openLan } from "../support/machines.ts";
+import { retryUntil } from "../support/until.ts";
 
 const OPTIONS = {
   nodeName: "own",

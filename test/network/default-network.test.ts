@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { removeTreeSync } from "@sagong/base/real";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
-import { SAGONG } from "../support/sagong-program.js";
+import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.ts";
+import { SAGONG } from "../support/sagong-program.ts";
 
 const PATIENT = { timeout: 100_000 };
 const LAPTOP = "10.10.0.2";

@@ -3,11 +3,11 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { shellQuoted } from "@sagong/base";
 import { findExecutable, toolFolders } from "@sagong/base/real";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { reportOf } from "../support/doctor-machine.js";
-import { hasMachines, Machine } from "../support/machines.js";
-import { OrdinaryUser } from "../support/ordinary-user.js";
-import { shellBlocksOf } from "../support/paste-problems.js";
-import { repositoryRoot } from "../support/repository-root.js";
+import { reportOf } from "../support/doctor-machine.ts";
+import { hasMachines, Machine } from "../support/machines.ts";
+import { OrdinaryUser } from "../support/ordinary-user.ts";
+import { shellBlocksOf } from "../support/paste-problems.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
 
 const LIMIT_MS = 200_000;
 const ALL = ["runc", "slirp4netns", "pasta", "newuidmap", "nft"] as const;

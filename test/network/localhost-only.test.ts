@@ -5,10 +5,10 @@
 import { fileURLToPath } from "node:url";
 import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { SAGONG } from "../support/sagong-program.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { SAGONG } from "../support/sagong-program.ts";
 
 const WAIT_MS = 60_000;
 const MANIFEST = fileURLToPath(new URL("support/localhost-only.yaml", import.meta.url));

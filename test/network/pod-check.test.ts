@@ -5,9 +5,9 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { DoctorMachine } from "../support/doctor-machine.js";
-import { listProcesses } from "../support/local-cluster.js";
-import { hasMachines } from "../support/machines.js";
+import { DoctorMachine } from "../support/doctor-machine.ts";
+import { listProcesses } from "../support/local-cluster.ts";
+import { hasMachines } from "../support/machines.ts";
 
 const WAIT = { timeout: 100_000 };
 const RULE = "-A FORWARD -s 10.0.0.0/8 -j DROP";

@@ -4,7 +4,7 @@
  */
 import { startCluster } from "@sagong/orchestrator/testing";
 import { expect, it } from "vitest";
-import { retryUntil } from "../support/until.js";
+import { retryUntil } from "../support/until.ts";
 
 const LIMIT_MS = 100_000;
 

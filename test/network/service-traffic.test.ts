@@ -12,11 +12,11 @@ import { fileURLToPath } from "node:url";
 import { realClock, removeTreeSync } from "@sagong/base/real";
 import { openPki, writeKubeconfig } from "@sagong/client/pki";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { SAGONG } from "../support/sagong-program.js";
-import { spawnDaemon } from "../support/spawn-daemon.js";
+import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { SAGONG } from "../support/sagong-program.ts";
+import { spawnDaemon } from "../support/spawn-daemon.ts";
 
 const CLIENT = fileURLToPath(new URL("support/traffic-client.mjs", import.meta.url));
 const kubectlPath = findTool("kubectl");

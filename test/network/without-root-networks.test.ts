@@ -15,14 +15,14 @@ import {
   hasDebianPrograms,
   writeNginxFiles,
   writePostgresFiles,
-} from "../support/debian-images.js";
-import { reportOf } from "../support/doctor-machine.js";
-import { listProcesses } from "../support/local-cluster.js";
-import { hasMachines, Machine } from "../support/machines.js";
-import { OrdinaryUser } from "../support/ordinary-user.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+} from "../support/debian-images.ts";
+import { reportOf } from "../support/doctor-machine.ts";
+import { listProcesses } from "../support/local-cluster.ts";
+import { hasMachines, Machine } from "../support/machines.ts";
+import { OrdinaryUser } from "../support/ordinary-user.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const LIMIT_MS = 300_000;
 const PATIENT = { timeout: LIMIT_MS / 4, interval: 200 };

@@ -1,17 +1,17 @@
 /** Programs that were written for the last release keep working: its recorded interface is still there. */
 import { realpathSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
-import { clusterFacts } from "./compatibility/cluster-facts.js";
-import { commandFacts } from "./compatibility/command-facts.js";
-import { findBreakingTypeChanges } from "./compatibility/compare-types.js";
-import { CORRECTIONS } from "./compatibility/corrections.js";
-import { findBrokenFacts, type Facts } from "./compatibility/facts.js";
-import { readTypes } from "./compatibility/read-types.js";
-import { readRecord } from "./compatibility/records.js";
-import type { TypeGraph } from "./compatibility/type-graph.js";
-import { versionOfClone } from "./compatibility/versions.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { LAST_RELEASE } from "../support/tools.js";
+import { clusterFacts } from "./compatibility/cluster-facts.ts";
+import { commandFacts } from "./compatibility/command-facts.ts";
+import { findBreakingTypeChanges } from "./compatibility/compare-types.ts";
+import { CORRECTIONS } from "./compatibility/corrections.ts";
+import { findBrokenFacts, type Facts } from "./compatibility/facts.ts";
+import { readTypes } from "./compatibility/read-types.ts";
+import { readRecord } from "./compatibility/records.ts";
+import type { TypeGraph } from "./compatibility/type-graph.ts";
+import { versionOfClone } from "./compatibility/versions.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { LAST_RELEASE } from "../support/tools.ts";
 
 const CLONE = await versionOfClone();
 const RECORD = readRecord(LAST_RELEASE);

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { docExamples, ExampleProject } from "./support/doc-examples.js";
-import { repositoryRoot } from "../support/repository-root.js";
+import { docExamples, ExampleProject } from "./support/doc-examples.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
 
 const examples = docExamples();
 

@@ -6,10 +6,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { addHostFiles, copyHostFiles, LIBRARIES, runSpec, SEED } from "./support/host-specs.js";
-import { pack } from "./support/pack.js";
-import { runExample, RUNNERS } from "./support/runner-examples.js";
-import { FreshInstall } from "./support/stranger.js";
+import { addHostFiles, copyHostFiles, LIBRARIES, runSpec, SEED } from "./support/host-specs.ts";
+import { pack } from "./support/pack.ts";
+import { runExample, RUNNERS } from "./support/runner-examples.ts";
+import { FreshInstall } from "./support/stranger.ts";
 
 /** Each comes from its makers' npm package. */
 const TOOLS = [

@@ -9,12 +9,12 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { shellBlocksOf } from "../support/paste-problems.js";
-import { REPEATS_ALL } from "../support/repetitions.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { findTool, run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { InteractiveShell, type ShellName } from "./terminal/interactive-shell.js";
+import { shellBlocksOf } from "../support/paste-problems.ts";
+import { REPEATS_ALL } from "../support/repetitions.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { findTool, run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { InteractiveShell, type ShellName } from "./terminal/interactive-shell.ts";
 
 const START_FLAGS = "--port-offset 3700";
 /** zsh is the stricter one. */

@@ -2,13 +2,13 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { versionAt, versionOfClone } from "./compatibility/versions.js";
-import { COLUMNS, runInTerminal, screenOf, type TerminalRun } from "./terminal/pseudo-terminal.js";
-import { WITHOUT_JSON } from "./terminal/without-json.js";
-import { LocalCluster } from "../support/local-cluster.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { SAGONG } from "../support/sagong-program.js";
-import { findRelease, findTool } from "../support/tools.js";
+import { versionAt, versionOfClone } from "./compatibility/versions.ts";
+import { COLUMNS, runInTerminal, screenOf, type TerminalRun } from "./terminal/pseudo-terminal.ts";
+import { WITHOUT_JSON } from "./terminal/without-json.ts";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { SAGONG } from "../support/sagong-program.ts";
+import { findRelease, findTool } from "../support/tools.ts";
 
 interface Definition {
   readonly path: readonly string[];

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { MaintenanceService } from "@sagong/kv/testing";
 import { createChannel } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalCluster } from "../support/local-cluster.js";
-import { findReleasedData } from "./support/released-data.js";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { findReleasedData } from "./support/released-data.ts";
 import {
   fromOldestFormat,
   type ObjectRecord,
@@ -14,9 +14,9 @@ import {
   readRecordedKeys,
   readRecordedObjects,
   parseEtcdctlKeys,
-} from "./support/released-records.js";
-import { storeCluster, type StoreProcess } from "../support/store-process.js";
-import { findTool, isSince, RELEASES, run } from "../support/tools.js";
+} from "./support/released-records.ts";
+import { storeCluster, type StoreProcess } from "../support/store-process.ts";
+import { findTool, isSince, RELEASES, run } from "../support/tools.ts";
 
 const OLDEST = "e44a8b7";
 const ETCDCTL = findTool("etcdctl");

@@ -33,9 +33,9 @@ import {
 } from "@sagong/kv/testing";
 import { type Channel, createChannel, StatusCode } from "@sagong/rpc";
 import { afterAll, describe, expect, it } from "vitest";
-import { fillDisk } from "../support/small-disk.js";
-import { storeCluster, StoreProcess } from "../support/store-process.js";
-import { retryUntil } from "../support/until.js";
+import { fillDisk } from "../support/small-disk.ts";
+import { storeCluster, StoreProcess } from "../support/store-process.ts";
+import { retryUntil } from "../support/until.ts";
 
 const kv = KvService.methods;
 const maintenance = MaintenanceService.methods;

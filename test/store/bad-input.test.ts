@@ -11,10 +11,10 @@ import { encodeUtf8 } from "@sagong/base";
 import { CompactionRequest, KvService, PutRequest, RangeRequest } from "@sagong/kv/testing";
 import { createChannel, StatusCode } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { BAD_REQUESTS, type Server } from "./support/bad-requests.js";
-import { EtcdProcess } from "../support/etcd-process.js";
-import { storeCluster, type StoreProcess } from "../support/store-process.js";
-import { findTool } from "../support/tools.js";
+import { BAD_REQUESTS, type Server } from "./support/bad-requests.ts";
+import { EtcdProcess } from "../support/etcd-process.ts";
+import { storeCluster, type StoreProcess } from "../support/store-process.ts";
+import { findTool } from "../support/tools.ts";
 
 const etcd = findTool("etcd");
 const kv = KvService.methods;

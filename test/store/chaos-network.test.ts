@@ -8,11 +8,11 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import type { ChaosSummary } from "./chaos/report.js";
-import { isChaosPossible } from "./chaos/requirements.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { type Outcome, run } from "../support/tools.js";
-import { TEST_SEED } from "../support/test-seed.js";
+import type { ChaosSummary } from "./chaos/report.ts";
+import { isChaosPossible } from "./chaos/requirements.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { type Outcome, run } from "../support/tools.ts";
+import { TEST_SEED } from "../support/test-seed.ts";
 
 /** Faults during which the other members must acknowledge writes. */
 const PROGRESS_FAULTS = [

@@ -35,11 +35,11 @@ import {
 } from "@sagong/robustness";
 import { type Channel, createChannel } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { EventCollector, type KvEvent } from "./support/event-collector.js";
-import { REPEATS_ALL } from "../support/repetitions.js";
-import { storeCluster, type StoreProcess } from "../support/store-process.js";
-import { retryUntil } from "../support/until.js";
-import { TEST_SEED } from "../support/test-seed.js";
+import { EventCollector, type KvEvent } from "./support/event-collector.ts";
+import { REPEATS_ALL } from "../support/repetitions.ts";
+import { storeCluster, type StoreProcess } from "../support/store-process.ts";
+import { retryUntil } from "../support/until.ts";
+import { TEST_SEED } from "../support/test-seed.ts";
 
 const KILLS = REPEATS_ALL ? 10 : 4;
 const CLIENTS = 12;

@@ -18,10 +18,10 @@ import {
   type Watch,
 } from "@sagong/orchestrator/client";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { EtcdProcess } from "../support/etcd-process.js";
-import { storeCluster, type StoreProcess } from "../support/store-process.js";
-import { findTool } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { EtcdProcess } from "../support/etcd-process.ts";
+import { storeCluster, type StoreProcess } from "../support/store-process.ts";
+import { findTool } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const program = findTool("etcd");
 const dir = mkdtempSync(join(tmpdir(), "sagong-client-"));

@@ -10,9 +10,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { EtcdProcess } from "../support/etcd-process.js";
-import { storeCluster } from "../support/store-process.js";
-import { findTool } from "../support/tools.js";
+import { EtcdProcess } from "../support/etcd-process.ts";
+import { storeCluster } from "../support/store-process.ts";
+import { findTool } from "../support/tools.ts";
 
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 const [a, b, room, missing] = ["a", "b", "room", "missing"].map(base64);

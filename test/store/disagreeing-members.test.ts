@@ -6,8 +6,8 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { storeCluster, type StoreProcess } from "../support/store-process.js";
-import { findRelease, findTool, run } from "../support/tools.js";
+import { storeCluster, type StoreProcess } from "../support/store-process.ts";
+import { findRelease, findTool, run } from "../support/tools.ts";
 
 const RELEASE = findRelease("ade8ad53") ?? "";
 const ETCDCTL = findTool("etcdctl") ?? "";

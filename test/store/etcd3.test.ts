@@ -8,8 +8,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { testCertificate } from "@sagong/rpc/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { storeCluster, StoreProcess } from "../support/store-process.js";
-import { findModule, run } from "../support/tools.js";
+import { storeCluster, StoreProcess } from "../support/store-process.ts";
+import { findModule, run } from "../support/tools.ts";
 
 const PROGRAM = fileURLToPath(new URL("support/etcd3-program.mjs", import.meta.url));
 const etcd3 = findModule("etcd3");

@@ -12,9 +12,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
 import { describe, expect, it } from "vitest";
-import { EtcdProcess } from "../support/etcd-process.js";
-import { storeCluster } from "../support/store-process.js";
-import { findTool } from "../support/tools.js";
+import { EtcdProcess } from "../support/etcd-process.ts";
+import { storeCluster } from "../support/store-process.ts";
+import { findTool } from "../support/tools.ts";
 
 const LIMIT_MS = 60_000;
 const FLAGS = { "bcrypt-cost": 4 };

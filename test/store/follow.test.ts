@@ -21,13 +21,13 @@ import {
 } from "@sagong/kv/client";
 import { StatusCode } from "@sagong/rpc";
 import { afterAll, describe, expect, it } from "vitest";
-import { EtcdProcess } from "../support/etcd-process.js";
-import { REPEATS_ALL } from "../support/repetitions.js";
-import { SAGONG } from "../support/sagong-program.js";
-import { writeSelfSignedCertificate } from "../support/self-signed.js";
-import { type Flags, storeCluster, StoreProcess } from "../support/store-process.js";
-import { findTool, type Outcome, run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { EtcdProcess } from "../support/etcd-process.ts";
+import { REPEATS_ALL } from "../support/repetitions.ts";
+import { SAGONG } from "../support/sagong-program.ts";
+import { writeSelfSignedCertificate } from "../support/self-signed.ts";
+import { type Flags, storeCluster, StoreProcess } from "../support/store-process.ts";
+import { findTool, type Outcome, run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const program = process.env["TEST_ETCD"] ?? findTool("etcd");
 const ALL = { key: new Uint8Array(1), rangeEnd: new Uint8Array(1) };

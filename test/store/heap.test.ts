@@ -10,8 +10,8 @@ import { realClock } from "@sagong/base/real";
 import { AlarmType, createEtcdClient, type EtcdClient, findShortage } from "@sagong/kv/client";
 import { DeleteRangeRequest, PutRequest } from "@sagong/kv/testing";
 import { afterEach, expect, it } from "vitest";
-import { storeCluster, StoreProcess } from "../support/store-process.js";
-import { retryUntil } from "../support/until.js";
+import { storeCluster, StoreProcess } from "../support/store-process.ts";
+import { retryUntil } from "../support/until.ts";
 
 const LIMIT_MS = 60_000;
 const SMALL_HEAP = {

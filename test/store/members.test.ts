@@ -10,10 +10,10 @@ import { freePorts } from "@sagong/base/testing";
 import { KvService, RangeRequest } from "@sagong/kv/testing";
 import { createChannel } from "@sagong/rpc";
 import { afterEach, describe, expect, it } from "vitest";
-import { storeCluster, StoreProcess } from "../support/store-process.js";
-import { findTool, run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { WriteLoad } from "./support/write-load.js";
+import { storeCluster, StoreProcess } from "../support/store-process.ts";
+import { findTool, run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { WriteLoad } from "./support/write-load.ts";
 
 const ETCDCTL = findTool("etcdctl");
 const LIMIT_MS = 200_000;

@@ -10,11 +10,11 @@ import { realClock } from "@sagong/base/real";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { MaintenanceService } from "@sagong/kv/testing";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
-import { UPGRADED_RELEASES } from "../support/repetitions.js";
-import { storeCluster, type StoreProcess } from "../support/store-process.js";
-import { findRelease, isSince } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { WriteLoad } from "./support/write-load.js";
+import { UPGRADED_RELEASES } from "../support/repetitions.ts";
+import { storeCluster, type StoreProcess } from "../support/store-process.ts";
+import { findRelease, isSince } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { WriteLoad } from "./support/write-load.ts";
 
 const LIMIT_MS = 100_000;
 const TEST_MS = 600_000;

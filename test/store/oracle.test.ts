@@ -4,10 +4,10 @@
  * accepts the flags that this test prints for a difference.
  */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { compareServers } from "./oracle/compare.js";
-import { type ServerPair, startPair } from "./oracle/pair.js";
-import { REBUILDS } from "./oracle/step.js";
-import { findTool } from "../support/tools.js";
+import { compareServers } from "./oracle/compare.ts";
+import { type ServerPair, startPair } from "./oracle/pair.ts";
+import { REBUILDS } from "./oracle/step.ts";
+import { findTool } from "../support/tools.ts";
 
 const etcd = findTool("etcd");
 

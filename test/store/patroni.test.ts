@@ -8,11 +8,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it, onTestFailed } from "vitest";
-import { hasDebianPrograms, postgresBin } from "../support/debian-images.js";
-import { PATRONI_PREFIX, PatroniNode } from "./support/patroni-node.js";
-import { storeCluster, type StoreProcess } from "../support/store-process.js";
-import { findTool, run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
+import { hasDebianPrograms, postgresBin } from "../support/debian-images.ts";
+import { PATRONI_PREFIX, PatroniNode } from "./support/patroni-node.ts";
+import { storeCluster, type StoreProcess } from "../support/store-process.ts";
+import { findTool, run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
 
 const LIMIT_MS = 90_000;
 const SAMPLE_MS = 200;

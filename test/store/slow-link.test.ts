@@ -9,9 +9,9 @@ import { setImmediate } from "node:timers/promises";
 import { freePorts } from "@sagong/base/testing";
 import { connectStore } from "@sagong/orchestrator/client";
 import { expect, it, onTestFinished } from "vitest";
-import { storeCluster, StoreProcess } from "../support/store-process.js";
-import { retryUntil } from "../support/until.js";
-import { PeerProxy } from "./chaos/peer-proxy.js";
+import { storeCluster, StoreProcess } from "../support/store-process.ts";
+import { retryUntil } from "../support/until.ts";
+import { PeerProxy } from "./chaos/peer-proxy.ts";
 
 /** 20 Mbit/s. */
 const LINK = { bytesPerSecond: 2_500_000 };

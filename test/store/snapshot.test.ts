@@ -17,11 +17,11 @@ import {
 } from "@sagong/kv/testing";
 import { type Channel, createChannel } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { EtcdProcess } from "../support/etcd-process.js";
-import { storeCluster, StoreProcess } from "../support/store-process.js";
-import { findTool, type Outcome, run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { SAGONG } from "../support/sagong-program.js";
+import { EtcdProcess } from "../support/etcd-process.ts";
+import { storeCluster, StoreProcess } from "../support/store-process.ts";
+import { findTool, type Outcome, run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { SAGONG } from "../support/sagong-program.ts";
 
 const OPTIONS = { timeoutMs: 10_000 } as const;
 const EVERYTHING = { key: new Uint8Array(1), rangeEnd: new Uint8Array(1) };

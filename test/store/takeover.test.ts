@@ -7,12 +7,12 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { crc32c } from "@sagong/base";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { SAGONG } from "../support/sagong-program.js";
-import { spawnDaemon } from "../support/spawn-daemon.js";
-import { storeCluster, type StoreProcess } from "../support/store-process.js";
-import { findRelease, findTool, type Outcome, run } from "../support/tools.js";
-import { retryUntil } from "../support/until.js";
-import { WriteLoad } from "./support/write-load.js";
+import { SAGONG } from "../support/sagong-program.ts";
+import { spawnDaemon } from "../support/spawn-daemon.ts";
+import { storeCluster, type StoreProcess } from "../support/store-process.ts";
+import { findRelease, findTool, type Outcome, run } from "../support/tools.ts";
+import { retryUntil } from "../support/until.ts";
+import { WriteLoad } from "./support/write-load.ts";
 
 const etcd = findTool("etcd") ?? "";
 const etcdctl = findTool("etcdctl") ?? "";

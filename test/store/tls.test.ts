@@ -9,10 +9,10 @@ import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
 import { testAuthority } from "@sagong/rpc/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { EtcdProcess } from "../support/etcd-process.js";
-import { type Flags, StoreProcess } from "../support/store-process.js";
-import { findTool } from "../support/tools.js";
-import { SAGONG } from "../support/sagong-program.js";
+import { EtcdProcess } from "../support/etcd-process.ts";
+import { type Flags, StoreProcess } from "../support/store-process.ts";
+import { findTool } from "../support/tools.ts";
+import { SAGONG } from "../support/sagong-program.ts";
 
 const etcd = findTool("etcd") ?? "";
 const etcdctl = findTool("etcdctl") ?? "";

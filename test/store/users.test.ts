@@ -8,9 +8,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { EtcdProcess } from "../support/etcd-process.js";
-import { storeCluster, type StoreProcess } from "../support/store-process.js";
-import { findTool } from "../support/tools.js";
+import { EtcdProcess } from "../support/etcd-process.ts";
+import { storeCluster, type StoreProcess } from "../support/store-process.ts";
+import { findTool } from "../support/tools.ts";
 
 const program = findTool("etcd");
 const etcdctl = findTool("etcdctl") ?? "";

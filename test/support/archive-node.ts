@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { errorText } from "@sagong/base";
 import { inspectNode } from "@sagong/orchestrator/archive";
-import { repositoryRoot } from "./repository-root.js";
+import { repositoryRoot } from "./repository-root.ts";
 
 /**
  * Returns a Node that may go into an archive: this one, the first such Node on the PATH, or the

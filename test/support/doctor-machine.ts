@@ -8,9 +8,9 @@ import { chmodSync, mkdirSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { removeTreeSync } from "@sagong/base/real";
-import { Machine } from "./machines.js";
-import type { Outcome } from "./tools.js";
-import { SAGONG } from "./sagong-program.js";
+import { Machine } from "./machines.ts";
+import type { Outcome } from "./tools.ts";
+import { SAGONG } from "./sagong-program.ts";
 
 export interface Finding {
   readonly check: string;

@@ -8,8 +8,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
-import { retryUntil } from "./until.js";
-import { spawnDaemon } from "./spawn-daemon.js";
+import { retryUntil } from "./until.ts";
+import { spawnDaemon } from "./spawn-daemon.ts";
 
 /** Much longer than necessary, for busy machines. */
 const READY_LIMIT_MS = 60_000;

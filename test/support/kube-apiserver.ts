@@ -2,7 +2,7 @@
 import type { RequestOptions } from "node:https";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { repositoryRoot } from "./repository-root.js";
+import { repositoryRoot } from "./repository-root.ts";
 
 export interface KubeApiServer {
   readonly url: string;

@@ -8,9 +8,9 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { removeTreeSync } from "@sagong/base/real";
-import { repositoryRoot } from "./repository-root.js";
-import { findTool, type Outcome, run, type RunOptions } from "./tools.js";
-import { SAGONG } from "./sagong-program.js";
+import { repositoryRoot } from "./repository-root.ts";
+import { findTool, type Outcome, run, type RunOptions } from "./tools.ts";
+import { SAGONG } from "./sagong-program.ts";
 
 const CLI = `${repositoryRoot()}/packages/cli`;
 const START_LIMIT_MS = 110_000;

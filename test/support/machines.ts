@@ -5,7 +5,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { type Outcome, run, type RunOptions } from "./tools.js";
+import { type Outcome, run, type RunOptions } from "./tools.ts";
 
 const NEEDED: readonly string[] = [
   "/usr/sbin/ip",

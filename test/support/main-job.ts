@@ -1,9 +1,9 @@
 /** The main job: the store's leader is killed during a rollout. It uses only Sagong's own clients. */
 import assert from "node:assert/strict";
 import { connectCluster, connectStore, type StoreClient } from "@sagong/orchestrator/client";
-import type { LocalCluster } from "./local-cluster.js";
-import { run } from "./tools.js";
-import { retryUntil } from "./until.js";
+import type { LocalCluster } from "./local-cluster.ts";
+import { run } from "./tools.ts";
+import { retryUntil } from "./until.ts";
 
 const LIMIT_MS = 120_000;
 const PORT_OFFSETS = [3_300, 4_300, 5_300, 6_300, 7_300, 8_300];

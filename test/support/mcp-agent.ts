@@ -1,8 +1,8 @@
 /** The official SDK's client, connected to a `sagong mcp` that it has started. */
 import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
-import type { SagongProgram } from "./local-cluster.js";
-import { SAGONG } from "./sagong-program.js";
+import type { SagongProgram } from "./local-cluster.ts";
+import { SAGONG } from "./sagong-program.ts";
 
 type Fields = Record<string, unknown>;
 

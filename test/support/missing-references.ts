@@ -106,7 +106,7 @@ function sourceOf(
   exports: ReadonlyMap<string, string>,
 ): string | undefined {
   if (specifier.startsWith(".")) {
-    return normalize(join(dirname(file), specifier)).replace(/\.js$/, ".ts");
+    return normalize(join(dirname(file), specifier));
   }
   const pattern = exports.get(`${dirname(specifier)}/*`);
   return exports.get(specifier) ?? pattern?.replace("*", basename(specifier));

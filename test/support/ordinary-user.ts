@@ -7,10 +7,10 @@ import { chmodSync, chownSync, mkdirSync, mkdtempSync, readFileSync } from "node
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { removeTreeSync } from "@sagong/base/real";
-import type { SagongProgram } from "./local-cluster.js";
-import type { Machine } from "./machines.js";
-import { type ReadableCheckout, readableCheckout } from "./readable-checkout.js";
-import { type Outcome, run, type RunOptions } from "./tools.js";
+import type { SagongProgram } from "./local-cluster.ts";
+import type { Machine } from "./machines.ts";
+import { type ReadableCheckout, readableCheckout } from "./readable-checkout.ts";
+import { type Outcome, run, type RunOptions } from "./tools.ts";
 
 export interface UserOptions {
   /** Whether /etc/subuid and /etc/subgid have a range for the user. Default: true. */

@@ -15,11 +15,11 @@ import { freePorts } from "@sagong/base/testing";
 import { type ClusterPki, openPki, writeKubeconfig } from "@sagong/client/pki";
 import { type ClusterClient, connectCluster } from "@sagong/orchestrator/client";
 import { claimPodRange, removeFolder } from "@sagong/orchestrator/parts";
-import { EtcdProcess } from "./etcd-process.js";
-import { createKubeApiServer } from "./kube-apiserver.js";
-import { SAGONG } from "./sagong-program.js";
-import { findTool, run } from "./tools.js";
-import { retryUntil } from "./until.js";
+import { EtcdProcess } from "./etcd-process.ts";
+import { createKubeApiServer } from "./kube-apiserver.ts";
+import { SAGONG } from "./sagong-program.ts";
+import { findTool, run } from "./tools.ts";
+import { retryUntil } from "./until.ts";
 
 export interface OriginalOptions {
   /** Number of node agents, named `node-1` and so on. Default: 0. */

@@ -1,8 +1,8 @@
 import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { repositoryRoot } from "./repository-root.js";
-import { run } from "./tools.js";
+import { repositoryRoot } from "./repository-root.ts";
+import { run } from "./tools.ts";
 
 export interface ReadableCheckout {
   /** Path of the `sagong` program. */

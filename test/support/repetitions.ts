@@ -1,4 +1,4 @@
-import { RELEASES } from "./tools.js";
+import { RELEASES } from "./tools.ts";
 
 /**
  * Whether tests run their additional seeds, rounds and versions. `npm run verify -- repetitions`

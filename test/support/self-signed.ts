@@ -1,5 +1,5 @@
 /** Creates self-signed certificates with openssl. */
-import { findTool, run } from "./tools.js";
+import { findTool, run } from "./tools.ts";
 
 const EC = "req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -days 2".split(" ");
 

@@ -6,9 +6,9 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
-import { repositoryRoot } from "./repository-root.js";
-import { retryUntil } from "./until.js";
-import { SAGONG } from "./sagong-program.js";
+import { repositoryRoot } from "./repository-root.ts";
+import { retryUntil } from "./until.ts";
+import { SAGONG } from "./sagong-program.ts";
 
 const PROGRAM = join(repositoryRoot(), "packages/cli/dist/main.js");
 const READY_LIMIT_MS = 100_000;

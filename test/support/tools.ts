@@ -5,7 +5,7 @@
 import { execFile, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { repositoryRoot } from "./repository-root.js";
+import { repositoryRoot } from "./repository-root.ts";
 
 const TOOLS = join(repositoryRoot(), ".tools/");
 const TIMEOUT_MS = 60_000;

@@ -4,12 +4,12 @@
  */
 import { missingForImages } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, it } from "vitest";
-import { hasMachines } from "../support/machines.js";
-import { hasOriginalCluster } from "../support/original-cluster.js";
-import { FAILURES } from "./failures/all-failures.js";
-import { FailureCluster, type Plane } from "./support/failure-cluster.js";
-import { askWhy, findGaps, judgeOnOriginal } from "./support/judge.js";
-import { plantFailure, plantHealthyTwin } from "./support/plant.js";
+import { hasMachines } from "../support/machines.ts";
+import { hasOriginalCluster } from "../support/original-cluster.ts";
+import { FAILURES } from "./failures/all-failures.ts";
+import { FailureCluster, type Plane } from "./support/failure-cluster.ts";
+import { askWhy, findGaps, judgeOnOriginal } from "./support/judge.ts";
+import { plantFailure, plantHealthyTwin } from "./support/plant.ts";
 
 const isHealthy = process.env["WHY_HEALTHY"] === "true";
 const missing = missingForImages(process.env);

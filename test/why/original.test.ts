@@ -1,10 +1,10 @@
 /** Asks `sagong why` on the original control plane. failures.test.ts does so for all failures. */
 import { expect, it, onTestFinished } from "vitest";
-import { hasOriginalCluster, startOriginalCluster } from "../support/original-cluster.js";
-import { FAILURES } from "./failures/all-failures.js";
-import { judgeOnOriginal } from "./support/judge.js";
-import { plantAt } from "./support/plant.js";
-import { Site } from "./support/site.js";
+import { hasOriginalCluster, startOriginalCluster } from "../support/original-cluster.ts";
+import { FAILURES } from "./failures/all-failures.ts";
+import { judgeOnOriginal } from "./support/judge.ts";
+import { plantAt } from "./support/plant.ts";
+import { Site } from "./support/site.ts";
 
 /** These failures need no node. */
 const CHOSEN = new Set(["copied-chart", "identity"]);

@@ -1,7 +1,7 @@
 /** Runs the suite for Windows under Wine. `npm run verify -- windows` adds `npm start` in a new clone. */
 import { expect, it } from "vitest";
-import { repositoryRoot } from "../support/repository-root.js";
-import { findTool, run } from "../support/tools.js";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { findTool, run } from "../support/tools.ts";
 
 const LIMIT_MS = 600_000;
 

@@ -3,7 +3,7 @@
  * server. Error messages that clients may match are defined here, or passed in by the validator
  * that found the error.
  */
-import type { ListMeta, Status, StatusCause, StatusDetails } from "./gen/meta-v1.js";
+import type { ListMeta, Status, StatusCause, StatusDetails } from "./gen/meta-v1.ts";
 
 /** Reasons of meta/v1, each with its HTTP status code. */
 export const REASON_CODES = {

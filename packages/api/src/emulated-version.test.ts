@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseEmulatedMinor } from "./emulated-version.js";
+import { parseEmulatedMinor } from "./emulated-version.ts";
 
 it.each(["1.35", "v1.35", "1.35.0", "kube=1.35"])("parseEmulatedMinor() reads %s", (text) => {
   expect(parseEmulatedMinor(text)).toBe(35);

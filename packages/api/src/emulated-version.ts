@@ -3,7 +3,7 @@
  * (KEP-4330; k8s.io/component-base compatibility).
  */
 import { KUBERNETES_VERSION } from "@sagong/base";
-import type { ResourceIdentity } from "./resource-catalogue.js";
+import type { ResourceIdentity } from "./resource-catalogue.ts";
 
 export class EmulatedVersionError extends Error {
   override readonly name: string = "EmulatedVersionError";

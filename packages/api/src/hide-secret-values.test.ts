@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { hideChangedValues, hideSecretValues } from "./hide-secret-values.js";
-import { changedFields } from "./patch/changed-fields.js";
-import { fieldChangeText } from "./patch/field-change-text.js";
+import { hideChangedValues, hideSecretValues } from "./hide-secret-values.ts";
+import { changedFields } from "./patch/changed-fields.ts";
+import { fieldChangeText } from "./patch/field-change-text.ts";
 
 const secret = (fields: object) => ({ apiVersion: "v1", kind: "Secret", ...fields });
 const lines = (before: object, after: object): readonly string[] =>

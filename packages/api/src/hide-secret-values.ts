@@ -4,8 +4,8 @@
  * so an API server refuses to store them. Pure.
  */
 import { encodeUtf8, isRecord } from "@sagong/base";
-import { encodeBase64 } from "./codec/base64.js";
-import { equalTrees, type Tree } from "./codec/json-tree.js";
+import { encodeBase64 } from "./codec/base64.ts";
+import { equalTrees, type Tree } from "./codec/json-tree.ts";
 
 /** Placeholder of a value, as in `kubectl diff`. */
 export const HIDDEN = "***";

@@ -1,6 +1,6 @@
 /** Resources, API errors and users: the terms that every component uses. */
-export { type AcceptedType, parseAcceptHeader } from "./accept-header.js";
-export { allContainers } from "./all-containers.js";
+export { type AcceptedType, parseAcceptHeader } from "./accept-header.ts";
+export { allContainers } from "./all-containers.ts";
 export {
   alreadyExists,
   ApiError,
@@ -29,17 +29,17 @@ export {
   REASON_CODES,
   type StatusReason,
   versionTooLarge,
-} from "./api-status.js";
+} from "./api-status.ts";
 export {
   MESSAGE_PARTS,
   missingFilesText,
   mountFailureText,
   wrongPathText,
-} from "./message-parts.js";
-export { HIDDEN, hideChangedValues, hideSecretValues, isSecret } from "./hide-secret-values.js";
-export { type LogOptions, parseLogOptions } from "./log-options.js";
-export { qosClass } from "./pod-qos.js";
-export { parseQueryBoolean } from "./query-value.js";
+} from "./message-parts.ts";
+export { HIDDEN, hideChangedValues, hideSecretValues, isSecret } from "./hide-secret-values.ts";
+export { type LogOptions, parseLogOptions } from "./log-options.ts";
+export { qosClass } from "./pod-qos.ts";
+export { parseQueryBoolean } from "./query-value.ts";
 export {
   apiVersionOf,
   type Given,
@@ -54,13 +54,13 @@ export {
   type Resource,
   type Stored,
   type WatchEvent,
-} from "./resource.js";
+} from "./resource.ts";
 export {
   type CatalogueChange,
   ResourceCatalogue,
   type ResourceIdentity,
   type ServedDefinition,
-} from "./resource-catalogue.js";
+} from "./resource-catalogue.ts";
 export {
   ADDED_GROUPS,
   ACCOUNT_FOLDER,
@@ -119,7 +119,7 @@ export {
   VOLUME_SNAPSHOT_CLASSES,
   VOLUME_SNAPSHOT_CONTENTS,
   VOLUME_SNAPSHOTS,
-} from "./resources.js";
+} from "./resources.ts";
 export {
   EMULATED_VERSIONS,
   EmulatedVersionError,
@@ -127,8 +127,8 @@ export {
   isIntroducedBy,
   isRecentKind,
   parseEmulatedMinor,
-} from "./emulated-version.js";
-export { RuntimeConfigError, servedKinds } from "./runtime-config.js";
+} from "./emulated-version.ts";
+export { RuntimeConfigError, servedKinds } from "./runtime-config.ts";
 export {
   DEFAULT_NODE_PORTS,
   DEFAULT_SERVICE_IPS,
@@ -146,7 +146,7 @@ export {
   type ServiceRanges,
   type ServiceRangeTexts,
   serviceRangeTexts,
-} from "./service-ranges.js";
-export { NO_PAUSE, type Pause, runWithoutPauses, runWithPauses, type Steps } from "./steps.js";
-export { includesToleration, matchesTaint, mergeTolerations, tolerates } from "./tolerations.js";
-export type { AccessAttributes, User } from "./user.js";
+} from "./service-ranges.ts";
+export { NO_PAUSE, type Pause, runWithoutPauses, runWithPauses, type Steps } from "./steps.ts";
+export { includesToleration, matchesTaint, mergeTolerations, tolerates } from "./tolerations.ts";
+export type { AccessAttributes, User } from "./user.ts";

@@ -2,7 +2,7 @@
  * Limits for API requests and responses. They bound the time and memory of one request.
  * docs/reference/limits.md lists them, and a test compares that table with this file.
  */
-import { ApiError, badRequest } from "./api-status.js";
+import { ApiError, badRequest } from "./api-status.ts";
 
 const MIB = 1024 * 1024;
 

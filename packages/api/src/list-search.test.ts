@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { findBy, indexIn } from "./list-search.js";
+import { findBy, indexIn } from "./list-search.ts";
 
 it("a list search returns the same result as a linear search, in short and long lists", async () => {
   await fc.assert(

@@ -2,7 +2,7 @@
  * Searches client-supplied lists from inside loops. A long list is indexed on its first search,
  * which keeps the loop linear. The list must not change afterwards.
  */
-import { firstPositionsOf } from "./patch/element-order.js";
+import { firstPositionsOf } from "./patch/element-order.ts";
 
 /** Lists shorter than this are faster to search without an index. */
 const INDEX_FROM_ITEMS = 16;

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { Schema, type SchemaFacts } from "./schema/schema.js";
+import { Schema, type SchemaFacts } from "./schema/schema.ts";
 
 let loaded: Schema | undefined;
 

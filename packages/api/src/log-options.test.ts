@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseLogOptions } from "./log-options.js";
+import { parseLogOptions } from "./log-options.ts";
 
 const parseQuery = (query: string) => parseLogOptions(new URLSearchParams(query), "web");
 

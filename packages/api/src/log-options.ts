@@ -1,7 +1,7 @@
 /** PodLogOptions (core/v1) from the query of a URL, with kube-apiserver's error messages. */
-import { badRequest, invalid } from "./api-status.js";
-import { parseQueryBoolean, type Query } from "./query-value.js";
-import { FieldErrors } from "./validation/field-errors.js";
+import { badRequest, invalid } from "./api-status.ts";
+import { parseQueryBoolean, type Query } from "./query-value.ts";
+import { FieldErrors } from "./validation/field-errors.ts";
 
 export interface LogOptions {
   readonly follow: boolean;

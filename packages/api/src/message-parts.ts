@@ -2,7 +2,7 @@
  * Parts of Sagong's own messages that another process reads from an event, a status or an error.
  * Earlier releases write and read them too, so never reword them.
  */
-import type { ObjectKey } from "./resource.js";
+import type { ObjectKey } from "./resource.ts";
 
 export const MESSAGE_PARTS = {
   annotation: "annotation ",

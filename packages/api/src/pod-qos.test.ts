@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { qosClass } from "./pod-qos.js";
+import { qosClass } from "./pod-qos.ts";
 
 it.each([
   [{}, "Guaranteed"],

@@ -2,8 +2,8 @@
  * A pod's quality-of-service class, which matters when its node runs out of resources
  * (k8s.io/kubernetes pkg/apis/core/helper/qos).
  */
-import type { Pod } from "./gen/core-v1.js";
-import { amountOf } from "./types/resource-requirements.js";
+import type { Pod } from "./gen/core-v1.ts";
+import { amountOf } from "./types/resource-requirements.ts";
 
 type Resources = { readonly limits?: List; readonly requests?: List } | undefined;
 type List = Readonly<Record<string, string>> | undefined;

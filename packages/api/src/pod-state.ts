@@ -1,5 +1,5 @@
 /** The state of a pod, derived from its metadata and status. Pure. */
-import type { Node, Pod } from "./gen/core-v1.js";
+import type { Node, Pod } from "./gen/core-v1.ts";
 
 /** Whether the pod counts as a replica. It must not have ended or be marked for deletion. */
 export function isActive(pod: Pod): boolean {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseQueryBoolean } from "./query-value.js";
+import { parseQueryBoolean } from "./query-value.ts";
 
 it("parseQueryBoolean() parses a boolean as apimachinery does", () => {
   expect(["", "true", "1", "yes"].map(parseQueryBoolean)).toEqual([true, true, true, true]);

@@ -2,10 +2,10 @@
  * The currently served kinds. Custom resources are added and removed at run time. Discovery,
  * OpenAPI and the object caches therefore listen for changes to the catalogue.
  */
-import { BUILT_IN_KINDS } from "./kinds/built-in-kinds.js";
-import type { KindDefinition, UnstoredDefinition } from "./kinds/kind-definition.js";
-import { apiVersionOf } from "./resource.js";
-import { ADDED_GROUPS } from "./resources.js";
+import { BUILT_IN_KINDS } from "./kinds/built-in-kinds.ts";
+import type { KindDefinition, UnstoredDefinition } from "./kinds/kind-definition.ts";
+import { apiVersionOf } from "./resource.ts";
+import { ADDED_GROUPS } from "./resources.ts";
 
 export type ServedDefinition = KindDefinition | UnstoredDefinition;
 

@@ -1,5 +1,5 @@
 /** Identification of resources and objects, and the fields that all objects have. */
-import type { ListMeta, ObjectMeta } from "./gen/meta-v1.js";
+import type { ListMeta, ObjectMeta } from "./gen/meta-v1.ts";
 
 /** Any Kubernetes object. Objects are immutable: a change creates a new one. */
 export interface KubeObject {

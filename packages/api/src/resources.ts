@@ -5,10 +5,10 @@ import type {
   Deployment,
   ReplicaSet,
   StatefulSet,
-} from "./gen/apps-v1.js";
-import type { HorizontalPodAutoscaler } from "./gen/autoscaling-v2.js";
-import type { CronJob, Job } from "./gen/batch-v1.js";
-import type { Lease } from "./gen/coordination-v1.js";
+} from "./gen/apps-v1.ts";
+import type { HorizontalPodAutoscaler } from "./gen/autoscaling-v2.ts";
+import type { CronJob, Job } from "./gen/batch-v1.ts";
+import type { Lease } from "./gen/coordination-v1.ts";
 import type {
   ConfigMap,
   Endpoints,
@@ -25,33 +25,33 @@ import type {
   Secret,
   Service,
   ServiceAccount,
-} from "./gen/core-v1.js";
+} from "./gen/core-v1.ts";
 import type {
   CertificateSigningRequest,
   ClusterTrustBundle,
   PodCertificateRequest,
-} from "./gen/certificates-v1.js";
-import type { EndpointSlice } from "./gen/discovery-v1.js";
-import type { Gateway, GatewayClass, HTTPRoute, ReferenceGrant } from "./gen/gateway-v1.js";
-import type { Ingress, IngressClass, NetworkPolicy } from "./gen/networking-v1.js";
-import type { RuntimeClass } from "./gen/node-v1.js";
-import type { PodDisruptionBudget } from "./gen/policy-v1.js";
-import type { ClusterRole, ClusterRoleBinding, Role, RoleBinding } from "./gen/rbac-v1.js";
+} from "./gen/certificates-v1.ts";
+import type { EndpointSlice } from "./gen/discovery-v1.ts";
+import type { Gateway, GatewayClass, HTTPRoute, ReferenceGrant } from "./gen/gateway-v1.ts";
+import type { Ingress, IngressClass, NetworkPolicy } from "./gen/networking-v1.ts";
+import type { RuntimeClass } from "./gen/node-v1.ts";
+import type { PodDisruptionBudget } from "./gen/policy-v1.ts";
+import type { ClusterRole, ClusterRoleBinding, Role, RoleBinding } from "./gen/rbac-v1.ts";
 import type {
   DeviceClass,
   DeviceTaintRule,
   ResourceClaim,
   ResourceClaimTemplate,
   ResourceSlice,
-} from "./gen/resource-v1.js";
-import type { PriorityClass } from "./gen/scheduling-v1.js";
+} from "./gen/resource-v1.ts";
+import type { PriorityClass } from "./gen/scheduling-v1.ts";
 import type {
   VolumeSnapshot,
   VolumeSnapshotClass,
   VolumeSnapshotContent,
-} from "./gen/snapshot-v1.js";
-import type { CSIDriver, CSINode, StorageClass, VolumeAttachment } from "./gen/storage-v1.js";
-import type { KubeObject, Resource } from "./resource.js";
+} from "./gen/snapshot-v1.ts";
+import type { CSIDriver, CSINode, StorageClass, VolumeAttachment } from "./gen/storage-v1.ts";
+import type { KubeObject, Resource } from "./resource.ts";
 
 function coreResource<T extends KubeObject>(resource: string, kind: string): Resource<T> {
   return { group: "", version: "v1", resource, kind, namespaced: true };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { BUILT_IN_KINDS } from "./kinds/built-in-kinds.js";
-import { apiVersionOf } from "./resource.js";
-import { servedKinds } from "./runtime-config.js";
+import { BUILT_IN_KINDS } from "./kinds/built-in-kinds.ts";
+import { apiVersionOf } from "./resource.ts";
+import { servedKinds } from "./runtime-config.ts";
 
 const servedKindNames = (text: string, emulatedVersion?: string): string[] =>
   servedKinds(text, emulatedVersion).map((kind) => `${apiVersionOf(kind)} ${kind.resource}`);

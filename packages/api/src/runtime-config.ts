@@ -4,12 +4,12 @@
  *
  *     api/all=true   api/beta=true   storage.k8s.io/v1beta1=true   apps/v1/deployments=false
  */
-import { isIntroducedBy, parseEmulatedMinor } from "./emulated-version.js";
-import type { ServedDefinition } from "./resource-catalogue.js";
-import { BUILT_IN_KINDS } from "./kinds/built-in-kinds.js";
-import { ALPHA_AND_BETA_KINDS } from "./kinds/alpha-and-beta-kinds.js";
-import { GATEWAY_CLASSES } from "./resources.js";
-import { isStable } from "./meta/version-order.js";
+import { isIntroducedBy, parseEmulatedMinor } from "./emulated-version.ts";
+import type { ServedDefinition } from "./resource-catalogue.ts";
+import { BUILT_IN_KINDS } from "./kinds/built-in-kinds.ts";
+import { ALPHA_AND_BETA_KINDS } from "./kinds/alpha-and-beta-kinds.ts";
+import { GATEWAY_CLASSES } from "./resources.ts";
+import { isStable } from "./meta/version-order.ts";
 
 export class RuntimeConfigError extends Error {
   override readonly name: string = "RuntimeConfigError";

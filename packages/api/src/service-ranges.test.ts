@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { rangeText } from "./meta/ip-range.js";
+import { rangeText } from "./meta/ip-range.ts";
 import {
   isServiceIp,
   kubernetesServiceIp,
   parseNodePorts,
   parseServiceIps,
   parseServiceRanges,
-} from "./service-ranges.js";
+} from "./service-ranges.ts";
 
 describe("--service-cluster-ip-range", () => {
   it("accepts one range, or one per address family", () => {

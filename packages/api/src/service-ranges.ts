@@ -3,7 +3,7 @@
  * `--service-node-port-range`, with its error messages (cmd/kube-apiserver/app/options,
  * pkg/controlplane/services.go, apimachinery util/net/port_range.go).
  */
-import { type IpFamily, ipFamilyOf } from "./meta/ip-address.js";
+import { type IpFamily, ipFamilyOf } from "./meta/ip-address.ts";
 import {
   firstAddress,
   type IpRange,
@@ -13,7 +13,7 @@ import {
   rangeHolds,
   rangeSize,
   rangeText,
-} from "./meta/ip-range.js";
+} from "./meta/ip-range.ts";
 
 export interface PortRange {
   readonly first: number;

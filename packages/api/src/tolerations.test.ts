@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Pod, Toleration } from "./gen/core-v1.js";
-import { tolerates } from "./tolerations.js";
+import type { Pod, Toleration } from "./gen/core-v1.ts";
+import { tolerates } from "./tolerations.ts";
 
 const podWith = (...tolerations: Toleration[]): Pod => ({
   metadata: { name: "p" },

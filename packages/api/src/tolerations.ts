@@ -1,5 +1,5 @@
 /** Checks whether a pod tolerates a taint (core/v1, Toleration.ToleratesTaint). Pure. */
-import type { Pod, Taint, Toleration } from "./gen/core-v1.js";
+import type { Pod, Taint, Toleration } from "./gen/core-v1.ts";
 
 export function tolerates({ spec }: Pod, taint: Taint): boolean {
   return (spec?.tolerations ?? []).some((toleration) => matchesTaint(toleration, taint));

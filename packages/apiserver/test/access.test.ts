@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Answer, openServer, type ServerFixture, textAt } from "./fixture.js";
+import { type Answer, openServer, type ServerFixture, textAt } from "./fixture.ts";
 
 let server: ServerFixture;
 beforeAll(async () => {

@@ -1,4 +1,4 @@
-import { testKinds } from "./kind-cases.js";
+import { testKinds } from "./kind-cases.ts";
 
 const GROUP = "/apis/admissionregistration.k8s.io/v1";
 const rule = {

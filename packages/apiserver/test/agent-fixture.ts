@@ -10,8 +10,8 @@ import { realClock } from "@sagong/base/real";
 import type { StatsSummary } from "@sagong/client/agent";
 import { AgentServer, StreamServer } from "@sagong/node";
 import { type ContainerRuntime, RuntimeError } from "@sagong/node/runtime";
-import { at, type ServerFixture, textAt, type Tree } from "./fixture.js";
-import { PODS } from "./objects.js";
+import { at, type ServerFixture, textAt, type Tree } from "./fixture.ts";
+import { PODS } from "./objects.ts";
 
 export interface AgentFixture {
   readonly port: number;

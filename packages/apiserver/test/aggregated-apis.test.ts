@@ -9,7 +9,7 @@ import {
   registerExtension,
 } from "@sagong/fixtures/extension-server";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { at, openServer, type ServerFixture, type Tree } from "./fixture.js";
+import { at, openServer, type ServerFixture, type Tree } from "./fixture.ts";
 
 const API = "/apis/wardle.example.com/v1";
 const FLUNDERS = `${API}/namespaces/default/flunders`;

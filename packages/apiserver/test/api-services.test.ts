@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { registerApiServices } from "../src/server/api-services.js";
-import { at, openServer } from "./fixture.js";
-import { testKinds } from "./kind-cases.js";
+import { registerApiServices } from "../src/server/api-services.ts";
+import { at, openServer } from "./fixture.ts";
+import { testKinds } from "./kind-cases.ts";
 
 const PATH = "/apis/apiregistration.k8s.io/v1/apiservices";
 const spec = {

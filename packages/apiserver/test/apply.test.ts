@@ -1,7 +1,7 @@
 import type { ManagedFieldsEntry } from "@sagong/api/gen/meta-v1";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Answer, at, openServer, type ServerFixture, type Tree } from "./fixture.js";
-import { CONFIG_MAPS, configMap, DEPLOYMENTS, deployment, pod, PODS } from "./objects.js";
+import { type Answer, at, openServer, type ServerFixture, type Tree } from "./fixture.ts";
+import { CONFIG_MAPS, configMap, DEPLOYMENTS, deployment, pod, PODS } from "./objects.ts";
 
 let server: ServerFixture;
 beforeAll(async () => {

@@ -1,4 +1,4 @@
-import { testKinds } from "./kind-cases.js";
+import { testKinds } from "./kind-cases.ts";
 
 const GROUP = "/apis/apps/v1/namespaces/default";
 const LABELS = { app: "web" };

@@ -5,10 +5,10 @@ import { MetricsRegistry, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { webhookServer } from "@sagong/fixtures/webhook-server";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { AuditPolicy } from "../src/audit/audit-policy.js";
-import type { AuditTrail } from "../src/audit/audit-trail.js";
-import { openAudit } from "../src/audit/open-audit.js";
-import { at, openServer, type ServerFixture, type Tree } from "./fixture.js";
+import { AuditPolicy } from "../src/audit/audit-policy.ts";
+import type { AuditTrail } from "../src/audit/audit-trail.ts";
+import { openAudit } from "../src/audit/open-audit.ts";
+import { at, openServer, type ServerFixture, type Tree } from "./fixture.ts";
 
 const POLICY = `
 kind: Policy

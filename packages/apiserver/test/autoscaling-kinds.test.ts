@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { at, openServer, type ServerFixture, textAt } from "./fixture.js";
-import { testKinds } from "./kind-cases.js";
+import { at, openServer, type ServerFixture, textAt } from "./fixture.ts";
+import { testKinds } from "./kind-cases.ts";
 
 const V1 = "/apis/autoscaling/v1/namespaces/default/horizontalpodautoscalers";
 const V2 = "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers";

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { at, openServer, type ServerFixture, textAt } from "./fixture.js";
-import { testKinds } from "./kind-cases.js";
+import { at, openServer, type ServerFixture, textAt } from "./fixture.ts";
+import { testKinds } from "./kind-cases.ts";
 
 const GROUP = "/apis/batch/v1/namespaces/default";
 const JOB = {

@@ -2,7 +2,7 @@ import { generateKeyPairSync, sign } from "node:crypto";
 import { servedKinds } from "@sagong/api";
 import { GO_AUTHORITY, POD_REQUEST } from "@sagong/fixtures/pod-certificates";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { at, openServer, type ServerFixture } from "./fixture.js";
+import { at, openServer, type ServerFixture } from "./fixture.ts";
 
 let server: ServerFixture;
 beforeAll(async () => {

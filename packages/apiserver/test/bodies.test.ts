@@ -4,8 +4,8 @@ import { connect as connectHttp2 } from "node:http2";
 import { connect as connectTls } from "node:tls";
 import { decodeProtobuf } from "@sagong/api/codec";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { at, openServer, type ServerFixture, textAt, type Tree } from "./fixture.js";
-import { CONFIG_MAPS, configMap, DEPLOYMENTS, deployment } from "./objects.js";
+import { at, openServer, type ServerFixture, textAt, type Tree } from "./fixture.ts";
+import { CONFIG_MAPS, configMap, DEPLOYMENTS, deployment } from "./objects.ts";
 
 let server: ServerFixture;
 beforeAll(async () => {

@@ -1,8 +1,8 @@
 import { GO_AUTHORITY, POD_REQUEST } from "@sagong/fixtures/pod-certificates";
 import { testAuthority } from "@sagong/rpc/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Answer, at, openServer, type ServerFixture, type Tree } from "./fixture.js";
-import { testKinds } from "./kind-cases.js";
+import { type Answer, at, openServer, type ServerFixture, type Tree } from "./fixture.ts";
+import { testKinds } from "./kind-cases.ts";
 
 const PATH = "/apis/certificates.k8s.io/v1/certificatesigningrequests";
 const base64 = (text: string): string => Buffer.from(text).toString("base64");

@@ -1,8 +1,8 @@
 /** PodDisruptionBudgets, and classes that pods refer to. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { at, openServer, type ServerFixture, textAt } from "./fixture.js";
-import { testKinds } from "./kind-cases.js";
-import { pod, PODS } from "./objects.js";
+import { at, openServer, type ServerFixture, textAt } from "./fixture.ts";
+import { testKinds } from "./kind-cases.ts";
+import { pod, PODS } from "./objects.ts";
 
 const CLASSES = "/apis/scheduling.k8s.io/v1/priorityclasses";
 

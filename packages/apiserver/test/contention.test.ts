@@ -23,11 +23,11 @@ import {
   onTestFinished,
   vi,
 } from "vitest";
-import { InProcessClient } from "../src/registry/in-process-client.js";
-import { Registry } from "../src/registry/registry.js";
-import { at, openServer, type ServerFixture } from "./fixture.js";
-import { CONFIG_MAPS as MAPS, configMap, deployment, pod } from "./objects.js";
-import { awaitWithClock, withRandomDelays } from "./random-delays.js";
+import { InProcessClient } from "../src/registry/in-process-client.ts";
+import { Registry } from "../src/registry/registry.ts";
+import { at, openServer, type ServerFixture } from "./fixture.ts";
+import { CONFIG_MAPS as MAPS, configMap, deployment, pod } from "./objects.ts";
+import { awaitWithClock, withRandomDelays } from "./random-delays.ts";
 
 const SEED = Number(process.env["TEST_SEED"] ?? 1);
 const KEY = { namespace: "default", name: "a" };

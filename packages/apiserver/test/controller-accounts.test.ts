@@ -9,8 +9,8 @@ import { realClock } from "@sagong/base/real";
 import { loadKubeconfig, RestConnection } from "@sagong/client/rest";
 import { createGrpcObjectClient, type GrpcObjectClient } from "@sagong/client/grpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type RunningApiServer, startApiServer } from "../src/server/start-api-server.js";
-import { openOneMemberStore } from "./storage/one-member-store.js";
+import { type RunningApiServer, startApiServer } from "../src/server/start-api-server.ts";
+import { openOneMemberStore } from "./storage/one-member-store.ts";
 
 const KEY = { namespace: "default", name: "a" };
 const MAP = { metadata: KEY, data: { color: "blue" } };

@@ -1,8 +1,8 @@
 import { LEASES, NAMESPACES } from "@sagong/api";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { at, openServer, type ServerFixture, textAt, type Tree } from "./fixture.js";
-import { testKinds } from "./kind-cases.js";
-import { pod, PODS } from "./objects.js";
+import { at, openServer, type ServerFixture, textAt, type Tree } from "./fixture.ts";
+import { testKinds } from "./kind-cases.ts";
+import { pod, PODS } from "./objects.ts";
 
 const NAMESPACE = "/api/v1/namespaces/default";
 const LABELS = { app: "web" };

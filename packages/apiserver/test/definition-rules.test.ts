@@ -2,7 +2,7 @@
 import { mergePatch } from "@sagong/api/patch";
 import { schemalessDefinition } from "@sagong/fixtures/custom-resources";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { openServer, type ServerFixture, textAt, type Tree } from "./fixture.js";
+import { openServer, type ServerFixture, textAt, type Tree } from "./fixture.ts";
 
 let server: ServerFixture;
 beforeAll(async () => {

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Answer, at, openServer, type ServerFixture, textAt, type Tree } from "./fixture.js";
+import { type Answer, at, openServer, type ServerFixture, textAt, type Tree } from "./fixture.ts";
 
 let server: ServerFixture;
 beforeAll(async () => {

@@ -4,8 +4,8 @@ import { realClock } from "@sagong/base/real";
 import { ControllerContext, EventRecorder } from "@sagong/client/controller";
 import { DisruptionController } from "@sagong/controllers";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { type Answer, at, openServer, type ServerFixture } from "./fixture.js";
-import { pod, PODS } from "./objects.js";
+import { type Answer, at, openServer, type ServerFixture } from "./fixture.ts";
+import { pod, PODS } from "./objects.ts";
 
 const BUDGETS = "/apis/policy/v1/namespaces/default/poddisruptionbudgets";
 

@@ -10,8 +10,8 @@ import { createGrpcObjectClient } from "@sagong/client/grpc";
 import { type KeyPair, revokeCertificates } from "@sagong/client/pki";
 import { loadKubeconfig, RestConnection, RestObjectClient } from "@sagong/client/rest";
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from "vitest";
-import { type RunningApiServer, startApiServer } from "../src/server/start-api-server.js";
-import { openOneMemberStore } from "./storage/one-member-store.js";
+import { type RunningApiServer, startApiServer } from "../src/server/start-api-server.ts";
+import { openOneMemberStore } from "./storage/one-member-store.ts";
 
 const DAY_MS = 86_400_000;
 const ADMIN = { commonName: "ada", organization: "system:masters" };

@@ -1,8 +1,8 @@
 import { MetricsRegistry } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, expect, it } from "vitest";
-import { type OpenedFairness, openFairness } from "../src/fairness/open-fairness.js";
-import { at, openServer, type ServerFixture } from "./fixture.js";
+import { type OpenedFairness, openFairness } from "../src/fairness/open-fairness.ts";
+import { at, openServer, type ServerFixture } from "./fixture.ts";
 
 const GROUP = "/apis/flowcontrol.apiserver.k8s.io/v1";
 let server: ServerFixture | undefined;

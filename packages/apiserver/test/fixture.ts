@@ -15,14 +15,14 @@ import { type Clock, type LogRecord, createLogger, seededRandom } from "@sagong/
 import { realClock } from "@sagong/base/real";
 import { type KeyPair, openFrontProxy, openPki, openServiceAccountKey } from "@sagong/client/pki";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
-import type { AuditTrail } from "../src/audit/audit-trail.js";
-import { ServiceAccountTokens } from "../src/authentication/service-account-tokens.js";
-import type { PriorityAndFairness } from "../src/fairness/priority-and-fairness.js";
-import type { RemoteObjects } from "../src/registry/other-servers.js";
-import type { Registry } from "../src/registry/registry.js";
-import { AccessControl } from "../src/server/access-control.js";
-import { ApiServer, type ApiServerListenOptions } from "../src/server/api-server.js";
-import { openAggregation } from "../src/server/parts/open-aggregation.js";
+import type { AuditTrail } from "../src/audit/audit-trail.ts";
+import { ServiceAccountTokens } from "../src/authentication/service-account-tokens.ts";
+import type { PriorityAndFairness } from "../src/fairness/priority-and-fairness.ts";
+import type { RemoteObjects } from "../src/registry/other-servers.ts";
+import type { Registry } from "../src/registry/registry.ts";
+import { AccessControl } from "../src/server/access-control.ts";
+import { ApiServer, type ApiServerListenOptions } from "../src/server/api-server.ts";
+import { openAggregation } from "../src/server/parts/open-aggregation.ts";
 
 export interface SentRequest {
   readonly method?: string;

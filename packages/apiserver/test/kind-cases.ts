@@ -9,7 +9,7 @@
  */
 import { isRecord } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Answer, at, openServer, type ServerFixture, type Tree } from "./fixture.js";
+import { type Answer, at, openServer, type ServerFixture, type Tree } from "./fixture.ts";
 
 export interface KindCase {
   /** Path of the collection. */

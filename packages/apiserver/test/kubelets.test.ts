@@ -23,9 +23,9 @@ import { StreamServer } from "@sagong/node";
 import type { ContainerRuntime } from "@sagong/node/runtime";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { WebSocket } from "ws";
-import { openServer, type ServerFixture } from "./fixture.js";
-import { PODS, pod } from "./objects.js";
-import { makeObject } from "./vulnerabilities/make-object.js";
+import { openServer, type ServerFixture } from "./fixture.ts";
+import { PODS, pod } from "./objects.ts";
+import { makeObject } from "./vulnerabilities/make-object.ts";
 
 let server: ServerFixture;
 let folder: string;

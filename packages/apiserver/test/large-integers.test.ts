@@ -2,7 +2,7 @@ import { decodeProtobuf } from "@sagong/api/codec";
 import { realClock } from "@sagong/base/real";
 import { serveCustomResources } from "@sagong/fixtures/custom-resources";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { type Answer, openServer, type ServerFixture } from "./fixture.js";
+import { type Answer, openServer, type ServerFixture } from "./fixture.ts";
 
 /** A double cannot represent this number exactly. */
 const LARGE = "9007199254740993";

@@ -4,8 +4,8 @@
 import { envelopeHeader, fieldHeader } from "@sagong/api/codec";
 import { MAX_ANSWER_BYTES, MAX_BODY_VALUES, MAX_SELECTOR_TERMS } from "@sagong/api/limits";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { at, openServer, type ServerFixture } from "./fixture.js";
-import { CONFIG_MAPS, configMap, deployment, DEPLOYMENTS, PODS } from "./objects.js";
+import { at, openServer, type ServerFixture } from "./fixture.ts";
+import { CONFIG_MAPS, configMap, deployment, DEPLOYMENTS, PODS } from "./objects.ts";
 
 let server: ServerFixture;
 beforeAll(async () => {

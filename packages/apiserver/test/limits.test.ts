@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { connect as connectHttp2 } from "node:http2";
 import { connect as connectTls } from "node:tls";
 import { afterEach, describe, expect, it } from "vitest";
-import { type LineStream, openServer, type ServerFixture, type Tree } from "./fixture.js";
-import { CONFIG_MAPS, configMap } from "./objects.js";
+import { type LineStream, openServer, type ServerFixture, type Tree } from "./fixture.ts";
+import { CONFIG_MAPS, configMap } from "./objects.ts";
 
 let server: ServerFixture;
 afterEach(() => server.close());

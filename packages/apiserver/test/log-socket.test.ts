@@ -6,9 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { WebSocket } from "ws";
-import { type AgentFixture, openAgent } from "./agent-fixture.js";
-import { openServer, type ServerFixture } from "./fixture.js";
-import { PODS } from "./objects.js";
+import { type AgentFixture, openAgent } from "./agent-fixture.ts";
+import { openServer, type ServerFixture } from "./fixture.ts";
+import { PODS } from "./objects.ts";
 
 let server: ServerFixture;
 let agent: AgentFixture;

@@ -7,7 +7,7 @@ import { realClock } from "@sagong/base/real";
 import { serveCustomResources } from "@sagong/fixtures/custom-resources";
 import { type WebhookServer, webhookServer } from "@sagong/fixtures/webhook-server";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { type Answer, at, openServer, type ServerFixture, textAt, type Tree } from "./fixture.js";
+import { type Answer, at, openServer, type ServerFixture, textAt, type Tree } from "./fixture.ts";
 
 const DEFINITION = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/routes.example.com";
 

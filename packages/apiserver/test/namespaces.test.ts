@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Answer, at, openServer, type ServerFixture, textAt } from "./fixture.js";
-import { CONFIG_MAPS, configMap } from "./objects.js";
+import { type Answer, at, openServer, type ServerFixture, textAt } from "./fixture.ts";
+import { CONFIG_MAPS, configMap } from "./objects.ts";
 
 const NAMESPACES = "/api/v1/namespaces";
 

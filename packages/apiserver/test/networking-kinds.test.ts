@@ -1,4 +1,4 @@
-import { testKinds } from "./kind-cases.js";
+import { testKinds } from "./kind-cases.ts";
 
 const GROUP = "/apis/networking.k8s.io/v1";
 const backend = { service: { name: "web", port: { number: 80 } } };

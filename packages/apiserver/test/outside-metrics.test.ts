@@ -8,8 +8,8 @@ import {
   registerExtension,
 } from "@sagong/fixtures/extension-server";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { InProcessClient } from "../src/registry/in-process-client.js";
-import { openServer, type ServerFixture } from "./fixture.js";
+import { InProcessClient } from "../src/registry/in-process-client.ts";
+import { openServer, type ServerFixture } from "./fixture.ts";
 
 const API = "/apis/custom.metrics.k8s.io/v1beta1";
 const BELOW = `${API}/namespaces/default`;

@@ -5,13 +5,13 @@ import { loadSchema } from "@sagong/api/load-schema";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
-import { Registry } from "../src/registry/registry.js";
-import { eventObject, type WatchQuery } from "../src/registry/watch-objects.js";
-import { JSON_MEDIA } from "../src/server/media/json-media.js";
-import { protobufMedia } from "../src/server/media/protobuf-media.js";
-import { ObjectEncoder } from "../src/server/object-encoder.js";
-import { CachedObject } from "../src/storage/cached-object.js";
-import { MemoryStorage } from "../src/storage/memory-storage.js";
+import { Registry } from "../src/registry/registry.ts";
+import { eventObject, type WatchQuery } from "../src/registry/watch-objects.ts";
+import { JSON_MEDIA } from "../src/server/media/json-media.ts";
+import { protobufMedia } from "../src/server/media/protobuf-media.ts";
+import { ObjectEncoder } from "../src/server/object-encoder.ts";
+import { CachedObject } from "../src/storage/cached-object.ts";
+import { MemoryStorage } from "../src/storage/memory-storage.ts";
 
 /** More than one page of the cache's first read. */
 const POD_COUNT = 1_100;

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Answer, at, openServer, type ServerFixture, type Tree } from "./fixture.js";
-import { CONFIG_MAPS, configMap, DEPLOYMENTS, deployment } from "./objects.js";
+import { type Answer, at, openServer, type ServerFixture, type Tree } from "./fixture.ts";
+import { CONFIG_MAPS, configMap, DEPLOYMENTS, deployment } from "./objects.ts";
 
 let server: ServerFixture;
 beforeAll(async () => {

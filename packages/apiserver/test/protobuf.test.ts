@@ -10,8 +10,8 @@ import {
   openServer,
   type ServerFixture,
   type Tree,
-} from "./fixture.js";
-import { CONFIG_MAPS, configMap, pod, PODS } from "./objects.js";
+} from "./fixture.ts";
+import { CONFIG_MAPS, configMap, pod, PODS } from "./objects.ts";
 
 const PROTOBUF = "application/vnd.kubernetes.protobuf";
 const FIRST = { accept: `${PROTOBUF},application/json` };

@@ -8,15 +8,15 @@ import type { AddressInfo } from "node:net";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
-import { type AgentFixture, openAgent } from "./agent-fixture.js";
+import { type AgentFixture, openAgent } from "./agent-fixture.ts";
 import {
   type Answer,
   openServer,
   type SentRequest,
   type ServerFixture,
   textAt,
-} from "./fixture.js";
-import { PODS } from "./objects.js";
+} from "./fixture.ts";
+import { PODS } from "./objects.ts";
 
 const SERVICES = "/api/v1/namespaces/default/services";
 const SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices";

@@ -1,6 +1,6 @@
 /** Delays in turns of the event loop, so that a seed decides the order of concurrent requests. */
 import { type Random, randomBelow, type VirtualClock } from "@sagong/base";
-import type { Storage, StorageWatch } from "../src/storage/storage.js";
+import type { Storage, StorageWatch } from "../src/storage/storage.ts";
 
 /** Waits for a random number of event loop turns, so that other tasks continue. */
 export async function waitRandomTurns(random: Random, most: number): Promise<void> {

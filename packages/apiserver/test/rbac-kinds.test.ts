@@ -1,4 +1,4 @@
-import { testKinds } from "./kind-cases.js";
+import { testKinds } from "./kind-cases.ts";
 
 const GROUP = "/apis/rbac.authorization.k8s.io/v1";
 const rules = [{ apiGroups: [""], resources: ["pods"], verbs: ["get"] }];

@@ -7,9 +7,9 @@ import { join } from "node:path";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { expect, it, onTestFinished, vi } from "vitest";
-import type { StartApiServerOptions } from "../src/server/api-server-options.js";
-import { startApiServer } from "../src/server/start-api-server.js";
-import { openOneMemberStore } from "./storage/one-member-store.js";
+import type { StartApiServerOptions } from "../src/server/api-server-options.ts";
+import { startApiServer } from "../src/server/start-api-server.ts";
+import { openOneMemberStore } from "./storage/one-member-store.ts";
 
 /**
  * `::1` if the machine has that address. It tests the special form that IPv6 addresses need in

@@ -1,7 +1,7 @@
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Answer, at, openServer, type ServerFixture, textAt, type Tree } from "./fixture.js";
-import { CONFIG_MAPS, configMap, deployment, pod, PODS } from "./objects.js";
+import { type Answer, at, openServer, type ServerFixture, textAt, type Tree } from "./fixture.ts";
+import { CONFIG_MAPS, configMap, deployment, pod, PODS } from "./objects.ts";
 
 let server: ServerFixture;
 beforeAll(async () => {

@@ -1,8 +1,8 @@
 import { connect as connectTls } from "node:tls";
 import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { openServer, type ServerFixture, type SentRequest, type Tree } from "./fixture.js";
-import { CONFIG_MAPS, configMap, DEPLOYMENTS, deployment } from "./objects.js";
+import { openServer, type ServerFixture, type SentRequest, type Tree } from "./fixture.ts";
+import { CONFIG_MAPS, configMap, DEPLOYMENTS, deployment } from "./objects.ts";
 
 let server: ServerFixture;
 beforeAll(async () => {

@@ -4,7 +4,7 @@ import { silentLogger } from "@sagong/base";
 import { Informer } from "@sagong/client/informer";
 import { routeDefinition, serveCustomResources } from "@sagong/fixtures/custom-resources";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { type Answer, at, openServer, type ServerFixture } from "./fixture.js";
+import { type Answer, at, openServer, type ServerFixture } from "./fixture.ts";
 
 const GROUP = `/apis/${HTTP_ROUTES.group}`;
 const ROUTES = `${GROUP}/v1/namespaces/default/httproutes`;

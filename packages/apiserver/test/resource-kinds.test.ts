@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { testKinds } from "./kind-cases.js";
+import { testKinds } from "./kind-cases.ts";
 
 const GROUP = "/apis/resource.k8s.io/v1";
 const claim = {

@@ -2,9 +2,9 @@
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { serveResourceMetrics } from "../src/server/resource-metrics.js";
-import { type AgentFixture, openAgent } from "./agent-fixture.js";
-import { at, openServer, type ServerFixture, type Tree } from "./fixture.js";
+import { serveResourceMetrics } from "../src/server/resource-metrics.ts";
+import { type AgentFixture, openAgent } from "./agent-fixture.ts";
+import { at, openServer, type ServerFixture, type Tree } from "./fixture.ts";
 
 const METRICS = "/apis/metrics.k8s.io/v1beta1";
 const TIME = "2026-01-01T00:00:00Z";

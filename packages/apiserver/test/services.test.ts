@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Answer, at, openServer, type ServerFixture, textAt } from "./fixture.js";
+import { type Answer, at, openServer, type ServerFixture, textAt } from "./fixture.ts";
 
 const SERVICES = "/api/v1/namespaces/default/services";
 

@@ -12,8 +12,8 @@ import {
 } from "@sagong/fixtures/custom-resources";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterAll, expect, it, vi } from "vitest";
-import { InProcessClient } from "../src/registry/in-process-client.js";
-import { Registry } from "../src/registry/registry.js";
+import { InProcessClient } from "../src/registry/in-process-client.ts";
+import { Registry } from "../src/registry/registry.ts";
 
 const clock = realClock();
 const closers: (() => Promise<void>)[] = [];

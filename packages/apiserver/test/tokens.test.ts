@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Answer, at, openServer, type ServerFixture, textAt, type Tree } from "./fixture.js";
-import { pod, PODS } from "./objects.js";
+import { type Answer, at, openServer, type ServerFixture, textAt, type Tree } from "./fixture.ts";
+import { pod, PODS } from "./objects.ts";
 
 const ACCOUNTS = "/api/v1/namespaces/default/serviceaccounts";
 const REVIEWS = "/apis/authentication.k8s.io/v1/tokenreviews";

@@ -1,7 +1,7 @@
 /** Several writes in one request to /sagong/transaction. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Answer, at, openServer, type SentRequest, type ServerFixture } from "./fixture.js";
-import { configMap, pod } from "./objects.js";
+import { type Answer, at, openServer, type SentRequest, type ServerFixture } from "./fixture.ts";
+import { configMap, pod } from "./objects.ts";
 
 let server: ServerFixture;
 beforeAll(async () => {

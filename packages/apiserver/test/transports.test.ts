@@ -4,8 +4,8 @@ import { connect as connectHttp2 } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { TRANSPORTS } from "@sagong/rpc";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { openServer, type ServerFixture, textAt, type Tree } from "./fixture.js";
-import { CONFIG_MAPS, configMap } from "./objects.js";
+import { openServer, type ServerFixture, textAt, type Tree } from "./fixture.ts";
+import { CONFIG_MAPS, configMap } from "./objects.ts";
 
 const VARIANTS = TRANSPORTS.flatMap((transport) => [
   { transport, http: 1 as const },

@@ -8,7 +8,7 @@ import { OutgoingAgent, OutgoingSettings } from "@sagong/base/real";
 import { RestConnection } from "@sagong/client/rest";
 import { testAuthority } from "@sagong/rpc/testing";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { ServiceAgent } from "../src/webhook/service-agent.js";
+import { ServiceAgent } from "../src/webhook/service-agent.ts";
 
 const HOST = "hook.shop.svc";
 const CONNECTIONS = 30;

@@ -1,7 +1,7 @@
 import { NODES } from "@sagong/api";
 import { CONFIG_MAP, type KindDefinition } from "@sagong/api/kinds";
 import { expect, it } from "vitest";
-import { at, openServer } from "./fixture.js";
+import { at, openServer } from "./fixture.ts";
 
 const UNATTENDED: KindDefinition = {
   ...(CONFIG_MAP as KindDefinition), // A config map under another name.

@@ -4,8 +4,8 @@ import type { IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { WebSocket } from "ws";
-import { openServer, type ServerFixture } from "./fixture.js";
-import { CONFIG_MAPS, configMap } from "./objects.js";
+import { openServer, type ServerFixture } from "./fixture.ts";
+import { CONFIG_MAPS, configMap } from "./objects.ts";
 
 let server: ServerFixture;
 beforeAll(async () => {

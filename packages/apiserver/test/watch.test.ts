@@ -9,8 +9,8 @@ import {
   type ServerFixture,
   textAt,
   type Tree,
-} from "./fixture.js";
-import { configMap } from "./objects.js";
+} from "./fixture.ts";
+import { configMap } from "./objects.ts";
 
 let server: ServerFixture;
 let namespaces = 0;

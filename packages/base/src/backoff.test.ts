@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Backoff, backoffMs } from "./backoff.js";
+import { Backoff, backoffMs } from "./backoff.ts";
 
 describe("backoff", () => {
   it("doubles up to the maximum, and starts again after a reset", () => {

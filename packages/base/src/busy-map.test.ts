@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { HighChurnMap } from "./busy-map.js";
-import { randomBelow, seededRandom } from "./random.js";
+import { HighChurnMap } from "./busy-map.ts";
+import { randomBelow, seededRandom } from "./random.ts";
 
 test("HighChurnMap behaves like a Map through many random sets and deletes", () => {
   const random = seededRandom(7);

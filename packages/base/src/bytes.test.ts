@@ -10,7 +10,7 @@ import {
   startsWithBytes,
   toHex,
   uninitializedBytes,
-} from "./bytes.js";
+} from "./bytes.ts";
 
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values);
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { errorCauseLines } from "./cause-lines.js";
+import { errorCauseLines } from "./cause-lines.ts";
 
 /**
  * Output of crashed programs: Node.js 20, Python 3.11, Java 17 and sh. The one for Go follows its

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { delay, untilNextPeriod, VirtualClock } from "./clock.js";
+import { delay, untilNextPeriod, VirtualClock } from "./clock.ts";
 
 describe("VirtualClock", () => {
   it("advance() runs callbacks by due time, and in scheduling order if times are equal", () => {

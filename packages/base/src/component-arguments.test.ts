@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { joinComponents, splitComponents } from "./component-arguments.js";
+import { joinComponents, splitComponents } from "./component-arguments.ts";
 
 describe("splitComponents()", () => {
   it.each([[[["dns", "--a=+"]]], [[["dns", "--a"], ["ingress"], ["proxy", "--b", "c"]]]])(

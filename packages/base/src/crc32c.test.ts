@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { encodeUtf8 } from "./bytes.js";
-import { crc32c } from "./crc32c.js";
-import { loadNativeCrc32c } from "./real/native-crc32c.js";
+import { encodeUtf8 } from "./bytes.ts";
+import { crc32c } from "./crc32c.ts";
+import { loadNativeCrc32c } from "./real/native-crc32c.ts";
 
 it("crc32c() returns the standard CRC-32C check value", () => {
   expect(crc32c(encodeUtf8("123456789"))).toBe(0xe3069283);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Consumer, Deferred } from "./deferred.js";
+import { type Consumer, Deferred } from "./deferred.ts";
 
 function recordingConsumer(): Consumer<string> & { readonly told: string[] } {
   const told: string[] = [];

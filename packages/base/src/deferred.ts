@@ -7,7 +7,7 @@
  * Invariant: settled once, consumed once. A rejection without a consumer is silent, so the code
  * that creates a deferred must pass it on.
  */
-import { assert } from "./assert.js";
+import { assert } from "./assert.ts";
 
 export interface Consumer<T> {
   resolved(value: T): void;

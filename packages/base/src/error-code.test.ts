@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { runInNewContext } from "node:vm";
 import { expect, it } from "vitest";
-import { hasCode } from "./error-code.js";
+import { hasCode } from "./error-code.ts";
 
 it("hasCode() recognizes a system error from any source", () => {
   const caught = runInNewContext("try { read('/none'); } catch (error) { error }", {

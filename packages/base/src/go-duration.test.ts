@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseDurationMs } from "./go-duration.js";
+import { parseDurationMs } from "./go-duration.ts";
 
 describe("parseDurationMs()", () => {
   it.each([

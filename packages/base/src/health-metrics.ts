@@ -1,4 +1,4 @@
-import { MetricsRegistry } from "./metrics.js";
+import { MetricsRegistry } from "./metrics.ts";
 
 /** Results of health checks, as Kubernetes' components serve them at `/metrics/slis` (KEP-3466). */
 export class HealthMetrics {

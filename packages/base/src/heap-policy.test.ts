@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { heapFlags } from "./heap-policy.js";
+import { heapFlags } from "./heap-policy.ts";
 
 const NONE = { commandLine: [], atStart: [] };
 

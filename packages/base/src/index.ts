@@ -7,9 +7,9 @@ export {
   SAGONG_COMMIT,
   SAGONG_SHORT_COMMIT,
   SAGONG_VERSION,
-} from "./versions.js";
+} from "./versions.ts";
 // Programmer errors
-export { AssertionError, assert, assertDefined, unreachable } from "./assert.js";
+export { AssertionError, assert, assertDefined, unreachable } from "./assert.ts";
 // Time and randomness, as parameters
 export {
   type AbortSignalLike,
@@ -19,15 +19,15 @@ export {
   type Timer,
   untilNextPeriod,
   VirtualClock,
-} from "./clock.js";
-export { untilAborted } from "./until-aborted.js";
-export { reportSlowWait } from "./report-slow-wait.js";
-export { Backoff, backoffMs, type BackoffPolicy } from "./backoff.js";
-export { type Random, randomBelow, randomFraction, randomId, seededRandom } from "./random.js";
+} from "./clock.ts";
+export { untilAborted } from "./until-aborted.ts";
+export { reportSlowWait } from "./report-slow-wait.ts";
+export { Backoff, backoffMs, type BackoffPolicy } from "./backoff.ts";
+export { type Random, randomBelow, randomFraction, randomId, seededRandom } from "./random.ts";
 // Ports
-export { browserPortOf } from "./browser-port.js";
+export { browserPortOf } from "./browser-port.ts";
 // Bytes
-export { hashText } from "./hash-text.js";
+export { hashText } from "./hash-text.ts";
 export {
   compareBytes,
   totalByteLength,
@@ -41,44 +41,44 @@ export {
   startsWithBytes,
   toHex,
   uninitializedBytes,
-} from "./bytes.js";
-export { crc32c } from "./crc32c.js";
+} from "./bytes.ts";
+export { crc32c } from "./crc32c.ts";
 // Text
-export { stringOrEmpty } from "./string-or-empty.js";
-export { internText } from "./intern-text.js";
-export { compareText } from "./compare-text.js";
-export { errorCauseLines } from "./cause-lines.js";
-export { createSecretMask } from "./mask-secrets.js";
-export { naturalOrder } from "./natural-order.js";
-export { didYouMean, similarNames } from "./similar-names.js";
-export { joinComponents, splitComponents } from "./component-arguments.js";
-export { escapeKeepingColours, escapeLine, escapeText } from "./terminal-text.js";
-export { shellQuoted, quoteIfNeeded } from "./shell-word.js";
-export { parseGoBoolean } from "./go-boolean.js";
-export { parseDurationMs, parsePeriodMs } from "./go-duration.js";
-export { formatCount } from "./counted.js";
-export { hostAndPort, urlHost } from "./host-and-port.js";
+export { stringOrEmpty } from "./string-or-empty.ts";
+export { internText } from "./intern-text.ts";
+export { compareText } from "./compare-text.ts";
+export { errorCauseLines } from "./cause-lines.ts";
+export { createSecretMask } from "./mask-secrets.ts";
+export { naturalOrder } from "./natural-order.ts";
+export { didYouMean, similarNames } from "./similar-names.ts";
+export { joinComponents, splitComponents } from "./component-arguments.ts";
+export { escapeKeepingColours, escapeLine, escapeText } from "./terminal-text.ts";
+export { shellQuoted, quoteIfNeeded } from "./shell-word.ts";
+export { parseGoBoolean } from "./go-boolean.ts";
+export { parseDurationMs, parsePeriodMs } from "./go-duration.ts";
+export { formatCount } from "./counted.ts";
+export { hostAndPort, urlHost } from "./host-and-port.ts";
 // Objects and collections
-export { isError } from "./is-error.js";
-export { isPromise } from "./is-promise.js";
-export { isRecord, recordOrEmpty } from "./is-record.js";
-export { jsonBrackets } from "./json-brackets.js";
-export { limitJsonDepth } from "./limit-json-depth.js";
-export { addToGroup } from "./add-to-group.js";
-export { pushAll } from "./push-all.js";
-export { MinHeap } from "./min-heap.js";
+export { isError } from "./is-error.ts";
+export { isPromise } from "./is-promise.ts";
+export { isRecord, recordOrEmpty } from "./is-record.ts";
+export { jsonBrackets } from "./json-brackets.ts";
+export { limitJsonDepth } from "./limit-json-depth.ts";
+export { addToGroup } from "./add-to-group.ts";
+export { pushAll } from "./push-all.ts";
+export { MinHeap } from "./min-heap.ts";
 // System errors
-export { hasCode } from "./error-code.js";
+export { hasCode } from "./error-code.ts";
 // Local HTTP ports
-export { websiteRefusal } from "./website-refusal.js";
+export { websiteRefusal } from "./website-refusal.ts";
 // Disk space
-export { type DiskReserve, bytesNeededToResume, reserveBytesOf } from "./disk-reserve.js";
+export { type DiskReserve, bytesNeededToResume, reserveBytesOf } from "./disk-reserve.ts";
 // Decoding of text files
-export { decodeText } from "./decode-text.js";
+export { decodeText } from "./decode-text.ts";
 // Maps for short-lived entries
-export { HighChurnMap } from "./busy-map.js";
+export { HighChurnMap } from "./busy-map.ts";
 // Future values without a microtask
-export { type Consumer, Deferred, type Tap } from "./deferred.js";
+export { type Consumer, Deferred, type Tap } from "./deferred.ts";
 // Logs and background tasks
 export {
   createLogger,
@@ -89,8 +89,8 @@ export {
   type LogRecord,
   type LogValue,
   silentLogger,
-} from "./logger.js";
-export { TaskGroup } from "./task-group.js";
+} from "./logger.ts";
+export { TaskGroup } from "./task-group.ts";
 // Metrics for Prometheus
 export {
   type Counter,
@@ -101,10 +101,10 @@ export {
   type MetricOptions,
   MetricsRegistry,
   PROMETHEUS_TEXT,
-} from "./metrics.js";
-export { KeyMutex } from "./key-mutex.js";
-export { Mutex } from "./mutex.js";
-export { type CallObserver, measureCalls, type MethodLabels } from "./measure-calls.js";
-export { HealthMetrics } from "./health-metrics.js";
-export { heapFlags } from "./heap-policy.js";
-export { humanBytes } from "./human-bytes.js";
+} from "./metrics.ts";
+export { KeyMutex } from "./key-mutex.ts";
+export { Mutex } from "./mutex.ts";
+export { type CallObserver, measureCalls, type MethodLabels } from "./measure-calls.ts";
+export { HealthMetrics } from "./health-metrics.ts";
+export { heapFlags } from "./heap-policy.ts";
+export { humanBytes } from "./human-bytes.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { KeyMutex } from "./key-mutex.js";
+import { KeyMutex } from "./key-mutex.ts";
 
 it("KeyMutex runs tasks with the same key in order, even after a failure", async () => {
   const mutex = new KeyMutex();

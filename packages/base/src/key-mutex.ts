@@ -1,5 +1,5 @@
 /** Runs tasks with the same key one after the other, so that they do not overlap. */
-import { Mutex } from "./mutex.js";
+import { Mutex } from "./mutex.ts";
 
 export class KeyMutex {
   readonly #all = new Map<string, { readonly mutex: Mutex; count: number }>();

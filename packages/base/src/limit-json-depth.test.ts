@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { limitJsonDepth } from "./limit-json-depth.js";
+import { limitJsonDepth } from "./limit-json-depth.ts";
 
 it.each([
   ["2,000 levels", '[{"a":'.repeat(1_000)],

@@ -2,7 +2,7 @@
  * Guards JSON.parse against deep nesting. In Node 26 before 26.15.1, a malformed text of about
  * 5,000 levels corrupts the heap, and the process crashes later.
  */
-import { jsonBrackets } from "./json-brackets.js";
+import { jsonBrackets } from "./json-brackets.ts";
 
 /** Twice the limit of an object, so that lists and reviews of such objects fit. */
 const LEVELS_MAX = 2_000;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { errorText } from "./logger.js";
+import { errorText } from "./logger.ts";
 
 const circular: Record<string, unknown> = { code: 7n };
 circular["self"] = circular;

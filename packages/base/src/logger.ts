@@ -6,7 +6,7 @@
  * - `warn`: something failed and is being retried or worked around.
  * - `error`: something failed and a person must look at it.
  */
-import { isError } from "./is-error.js";
+import { isError } from "./is-error.ts";
 
 export type LogLevel = "debug" | "info" | "warn" | "error";
 

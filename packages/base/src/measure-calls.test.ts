@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { VirtualClock } from "./clock.js";
-import { measureCalls } from "./measure-calls.js";
+import { VirtualClock } from "./clock.ts";
+import { measureCalls } from "./measure-calls.ts";
 
 class Counter {
   #count = 0;

@@ -1,4 +1,4 @@
-import type { Clock } from "./clock.js";
+import type { Clock } from "./clock.ts";
 
 /** Records a call. `error` is the rejection reason, or undefined if the call succeeded. */
 export type CallObserver = (seconds: number, error: unknown) => void;

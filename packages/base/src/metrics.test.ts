@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { exponentialBuckets, MetricsRegistry } from "./metrics.js";
+import { exponentialBuckets, MetricsRegistry } from "./metrics.ts";
 
 describe("MetricsRegistry", () => {
   it("render() writes families sorted by name, with help, type and samples", () => {

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { MinHeap } from "./min-heap.js";
+import { MinHeap } from "./min-heap.ts";
 
 it("MinHeap pops the remaining items in ascending order after retain()", async () => {
   await fc.assert(

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { Mutex } from "./mutex.js";
+import { Mutex } from "./mutex.ts";
 
 it("Mutex runs tasks one at a time, even after a failure", async () => {
   const mutex = new Mutex();

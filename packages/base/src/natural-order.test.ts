@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { naturalOrder } from "./natural-order.js";
+import { naturalOrder } from "./natural-order.ts";
 
 it("naturalOrder() compares numbers inside strings numerically", () => {
   const names = ["web-10", "web-2", "web", "api-1", "web-2a", "WEB"];

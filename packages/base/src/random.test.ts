@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { randomBelow, randomId, seededRandom } from "./random.js";
+import { randomBelow, randomId, seededRandom } from "./random.ts";
 
 describe("seededRandom()", () => {
   it("repeats its sequence for the same seed, and gives another sequence for another seed", () => {

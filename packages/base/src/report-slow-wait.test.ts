@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { delay, VirtualClock } from "./clock.js";
-import { reportSlowWait } from "./report-slow-wait.js";
+import { delay, VirtualClock } from "./clock.ts";
+import { reportSlowWait } from "./report-slow-wait.ts";
 
 it("reportSlowWait() reports every five seconds until the work ends", async () => {
   const clock = new VirtualClock();

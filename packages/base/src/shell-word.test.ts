@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { quoteIfNeeded } from "./shell-word.js";
+import { quoteIfNeeded } from "./shell-word.ts";
 
 it.each(["sagong (1)", "=ls", "a?b", "items[0]", "a*", "!a", "#a", "~a", "^a", "{a,b}", "$a", ""])(
   "quoteIfNeeded() quotes %j, which bash or zsh would change",

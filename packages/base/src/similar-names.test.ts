@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { didYouMean, similarNames } from "./similar-names.js";
+import { didYouMean, similarNames } from "./similar-names.ts";
 
 it("similarNames() finds names with one missing, extra, wrong or swapped letter", () => {
   const known = ["shop-config", "shop-secrets", "web", "kube-root-ca.crt"];

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { TaskGroup } from "./task-group.js";
+import { TaskGroup } from "./task-group.ts";
 
 it("TaskGroup.settled() waits for nested tasks, and reports failures by name", async () => {
   const failures: string[] = [];

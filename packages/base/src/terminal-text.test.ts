@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { escapeKeepingColours, escapeLine, escapeText } from "./terminal-text.js";
+import { escapeKeepingColours, escapeLine, escapeText } from "./terminal-text.ts";
 
 const ESC = "\u001b";
 

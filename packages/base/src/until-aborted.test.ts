@@ -1,6 +1,6 @@
 import { getEventListeners } from "node:events";
 import { expect, it, vi } from "vitest";
-import { untilAborted } from "./until-aborted.js";
+import { untilAborted } from "./until-aborted.ts";
 
 it("untilAborted() settles like the work, and then leaves the signal", async () => {
   const { signal } = new AbortController();

@@ -1,4 +1,4 @@
-import type { AbortSignalLike } from "./clock.js";
+import type { AbortSignalLike } from "./clock.ts";
 
 /** Settles like `work`, or rejects with the signal's reason if it is aborted first. `work` goes on. */
 export function untilAborted<T>(work: Promise<T>, signal: AbortSignalLike | undefined): Promise<T> {

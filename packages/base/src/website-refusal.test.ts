@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { websiteRefusal } from "./website-refusal.js";
+import { websiteRefusal } from "./website-refusal.ts";
 
 const FIREFOX = "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0";
 const originRefusal = (origin?: string) => websiteRefusal({ headers: { origin } });

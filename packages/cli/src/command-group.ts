@@ -1,5 +1,5 @@
 import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
-import { createProgram, showCommands } from "./command-line.js";
+import { createProgram, showCommands } from "./command-line.ts";
 
 type Run = (args: readonly string[], io: Io) => Promise<number>;
 

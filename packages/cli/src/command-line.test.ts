@@ -1,9 +1,9 @@
 import { Readable } from "node:stream";
 import { EXIT_OK, EXIT_USAGE, type Io } from "@sagong/base/terminal";
 import { describe, expect, it } from "vitest";
-import { apiserverCommand } from "./commands/apiserver.js";
-import { controllerManagerCommand } from "./commands/controller-manager.js";
-import { startCommand } from "./commands/start.js";
+import { apiserverCommand } from "./commands/apiserver.ts";
+import { controllerManagerCommand } from "./commands/controller-manager.ts";
+import { startCommand } from "./commands/start.ts";
 
 function captureIo(): { readonly io: Io; readonly text: () => string } {
   let text = "";

@@ -22,8 +22,8 @@ import {
   InvalidArgumentError,
   Option,
 } from "commander";
-import { styleHelp } from "./display/style-help.js";
-import { optionDescription } from "./option-description.js";
+import { styleHelp } from "./display/style-help.ts";
+import { optionDescription } from "./option-description.ts";
 
 /** A program named `sagong <name>` that writes to `io` and throws instead of exiting. */
 export function createProgram(name: string, io: Io & HelpListener): Program {

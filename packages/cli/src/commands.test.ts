@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { COMMANDS } from "./commands.js";
+import { COMMANDS } from "./commands.ts";
 
 it("COMMANDS contains the user-facing commands, and no inherited JavaScript properties", () => {
   expect(COMMANDS.has("start") && COMMANDS.has("get")).toBe(true);

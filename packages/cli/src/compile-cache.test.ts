@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { useCompileCache } from "./compile-cache.js";
+import { useCompileCache } from "./compile-cache.ts";
 
 it("useCompileCache() keeps the cache beside the code, and only for the code's owner", () => {
   const owner = statSync(tmpdir()).uid;

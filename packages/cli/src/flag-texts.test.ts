@@ -1,7 +1,7 @@
 import { Command as Program } from "commander";
 import { expect, it } from "vitest";
-import { parseDurationFlag } from "./command-line.js";
-import { recordFlags } from "./flag-texts.js";
+import { parseDurationFlag } from "./command-line.ts";
+import { recordFlags } from "./flag-texts.ts";
 
 it("recordFlags() shows each flag as given, or its default", () => {
   const program = new Program()

@@ -1,7 +1,7 @@
 /** The values of a program's flags as text, which the component shows at /flagz. */
 import type { FlagTexts } from "@sagong/client/controller";
 import type { Command as Program } from "commander";
-import { defaultValueText } from "./option-description.js";
+import { defaultValueText } from "./option-description.ts";
 
 /**
  * Call this before the arguments are parsed. The returned function gives each flag's text from the

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { hideCredentials } from "./hide-credentials.js";
+import { hideCredentials } from "./hide-credentials.ts";
 
 it.each([
   ["join a:6443 --token abc.def --service", "join a:6443 --token * --service"],

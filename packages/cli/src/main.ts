@@ -21,16 +21,16 @@ import {
   styleOf,
   waitingTitle,
 } from "@sagong/base/terminal";
-import { COMMANDS, DAEMONS } from "./commands.js";
-import { moveCommandToFront } from "./commands/command-first.js";
-import { sagongHelp } from "./commands/help.js";
-import { unsupportedPlatformError } from "./commands/platform-obstacle.js";
-import { versionText } from "./commands/version.js";
-import { onceQuiet } from "./daemon/once-quiet.js";
-import type { Runnable } from "./daemon/run-together.js";
-import { styleHelp } from "./display/style-help.js";
-import { hideCredentials } from "./hide-credentials.js";
-import { nodeCommand } from "./node-command.js";
+import { COMMANDS, DAEMONS } from "./commands.ts";
+import { moveCommandToFront } from "./commands/command-first.ts";
+import { sagongHelp } from "./commands/help.ts";
+import { unsupportedPlatformError } from "./commands/platform-obstacle.ts";
+import { versionText } from "./commands/version.ts";
+import { onceQuiet } from "./daemon/once-quiet.ts";
+import type { Runnable } from "./daemon/run-together.ts";
+import { styleHelp } from "./display/style-help.ts";
+import { hideCredentials } from "./hide-credentials.ts";
+import { nodeCommand } from "./node-command.ts";
 
 // Stores, API servers and webhooks may also be distant, and slow to connect to.
 setDefaultAutoSelectFamilyAttemptTimeout(CONNECT_OPTIONS.autoSelectFamilyAttemptTimeout);
@@ -75,7 +75,7 @@ if (io.isErrTerminal) {
   process.on("uncaughtException", crash).on("exit", () => io.statusLine?.erase());
 }
 if (DAEMONS.has(name)) {
-  const { releaseStartMemory } = await import("./daemon/release-start-memory.js");
+  const { releaseStartMemory } = await import("./daemon/release-start-memory.ts");
   onceQuiet(releaseStartMemory, { clock: backgroundClock(), readCpuMs });
 }
 const load = COMMANDS.get(name);
@@ -84,7 +84,7 @@ if (obstacle !== undefined) {
   printError(io, `sagong ${name}: ${obstacle}`);
   process.exitCode = EXIT_FAILURE;
 } else if (beside.length > 0) {
-  const { runTogether } = await import("./daemon/run-together.js");
+  const { runTogether } = await import("./daemon/run-together.ts");
   const exitCode = await runTogether([own, ...beside].map(componentRunnable), stop.signal);
   process.exit(exitCode); // A component that does not stop must not keep the process alive.
 } else if (load) {
@@ -95,7 +95,7 @@ if (obstacle !== undefined) {
   }
   process.stdin.destroy(); // Otherwise the supervisor's pipe or a pending read would keep the process alive.
 } else if (words.length === 0 && io.isTerminal && (await isClusterRunning())) {
-  const { statusCommand } = await import("./objects/status.js");
+  const { statusCommand } = await import("./objects/status.ts");
   await runCommand(statusCommand, "status");
   const { dim, command } = styleOf(io);
   io.out(`${dim("All commands:")} ${command("sagong --help")}\n`);
@@ -105,7 +105,7 @@ if (obstacle !== undefined) {
 } else if (["version", "-v", "-V", "--version"].includes(name)) {
   io.out(versionText(args));
 } else {
-  const { similarCommand } = await import("./similar-command.js");
+  const { similarCommand } = await import("./similar-command.ts");
   const similar = similarCommand(name, [...COMMANDS.keys()]);
   const advice = similar ? `did you mean ${similar}?` : "see sagong --help";
   printError(io, `sagong: unknown command "${name}" (${advice})`);
@@ -120,7 +120,7 @@ async function runCommand(command: Command, commandName: string): Promise<void> 
 }
 
 async function isClusterRunning(): Promise<boolean> {
-  const { hasRunningCluster } = await import("./objects/status/has-running-cluster.js");
+  const { hasRunningCluster } = await import("./objects/status/has-running-cluster.ts");
   return hasRunningCluster(io.env);
 }
 

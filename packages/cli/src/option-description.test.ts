@@ -1,6 +1,6 @@
 import { Option } from "commander";
 import { expect, it } from "vitest";
-import { optionDescription } from "./option-description.js";
+import { optionDescription } from "./option-description.ts";
 
 it.each([
   ["--limit <n>", 5, "limit (default: 5)"],

@@ -2,8 +2,8 @@
 import { dirname, parse } from "node:path";
 import { fileURLToPath } from "node:url";
 import { heapFlags } from "@sagong/base";
-import { moveCommandToFront } from "./commands/command-first.js";
-import { useCompileCache } from "./compile-cache.js";
+import { moveCommandToFront } from "./commands/command-first.ts";
+import { useCompileCache } from "./compile-cache.ts";
 
 // Static pods and operators start a program named `etcd`. Node.js keeps a link's name in `argv`.
 if (parse(process.argv[1] ?? "").name === "etcd") process.argv.splice(2, 0, "store");
@@ -15,4 +15,4 @@ if (atStart.length > 0) {
 }
 // The flags come first, because V8 refuses code that was compiled with other flags.
 useCompileCache(dirname(fileURLToPath(import.meta.url)));
-await import("./main.js");
+await import("./main.ts");

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { similarCommand } from "./similar-command.js";
+import { similarCommand } from "./similar-command.ts";
 
 it.each([
   ["gte", "get"],

@@ -4,7 +4,7 @@ import { realClock } from "@sagong/base/real";
 import { loadStoreConfig, memoryMemberDisk, type RunningStore, startStore } from "@sagong/kv";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { type CopyProgress, copyStore } from "../src/kv/copy-store.js";
+import { type CopyProgress, copyStore } from "../src/kv/copy-store.ts";
 
 const clock = realClock();
 const EVERYTHING = { key: new Uint8Array(1), rangeEnd: new Uint8Array(1) };

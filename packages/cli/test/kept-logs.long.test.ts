@@ -6,17 +6,17 @@ import type { Node } from "@sagong/api/gen/core-v1";
 import { ApiCalls, readClusterUsage } from "@sagong/client/objects";
 import { loadKubeconfig, RestConnection } from "@sagong/client/rest";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { applyCommand } from "../src/objects/apply.js";
-import { deleteCommand } from "../src/objects/delete.js";
-import { logsCommand } from "../src/objects/logs.js";
-import { whyCommand } from "../src/objects/why.js";
+import { applyCommand } from "../src/objects/apply.ts";
+import { deleteCommand } from "../src/objects/delete.ts";
+import { logsCommand } from "../src/objects/logs.ts";
+import { whyCommand } from "../src/objects/why.ts";
 import {
   type CommandsInNamespace,
   namespaceFactory,
   type ObjectsCluster,
   openObjectsCluster,
-} from "./objects-cluster.js";
-import { applyAsAdmin, bindingOf, logIn, type Member } from "./team-cluster.js";
+} from "./objects-cluster.ts";
+import { applyAsAdmin, bindingOf, logIn, type Member } from "./team-cluster.ts";
 
 const WAIT = { timeout: 40_000, interval: 200 };
 const STAY = "exec sleep 600";

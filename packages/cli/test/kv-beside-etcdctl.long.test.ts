@@ -6,7 +6,7 @@
 import { execFile, spawnSync } from "node:child_process";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Outcome, start, startEtcd, startMember, type TestStore } from "./kv-stores.js";
+import { type Outcome, start, startEtcd, startMember, type TestStore } from "./kv-stores.ts";
 
 interface ComparisonCase {
   /**

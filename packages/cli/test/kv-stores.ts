@@ -10,7 +10,7 @@ import type { Io } from "@sagong/base/terminal";
 import { freePort } from "@sagong/base/testing";
 import { startStore, STORE_DEFAULTS } from "@sagong/kv";
 import { vi } from "vitest";
-import { kvCommand } from "../src/kv/kv-command.js";
+import { kvCommand } from "../src/kv/kv-command.ts";
 
 export interface TestStore {
   /** Host and port. */

@@ -4,7 +4,7 @@ import { createServer } from "node:net";
 import { concatBytes, encodeUtf8 } from "@sagong/base";
 import { freePort } from "@sagong/base/testing";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { kvCommand } from "../src/kv/kv-command.js";
+import { kvCommand } from "../src/kv/kv-command.ts";
 import {
   type Outcome,
   type RunningCommand,
@@ -12,7 +12,7 @@ import {
   start as startAt,
   startMember,
   type TestStore,
-} from "./kv-stores.js";
+} from "./kv-stores.ts";
 
 let store: TestStore;
 let endpoint: string;

@@ -6,20 +6,20 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { CONFIG_MAPS, DEPLOYMENTS } from "@sagong/api";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { annotateCommand } from "../src/objects/annotate.js";
-import { applyCommand } from "../src/objects/apply.js";
-import { createCommand } from "../src/objects/create.js";
-import { diffCommand } from "../src/objects/diff.js";
-import { editCommand } from "../src/objects/edit.js";
-import { explainCommand } from "../src/objects/explain.js";
-import { labelCommand } from "../src/objects/label.js";
-import { topCommand } from "../src/objects/top.js";
+import { annotateCommand } from "../src/objects/annotate.ts";
+import { applyCommand } from "../src/objects/apply.ts";
+import { createCommand } from "../src/objects/create.ts";
+import { diffCommand } from "../src/objects/diff.ts";
+import { editCommand } from "../src/objects/edit.ts";
+import { explainCommand } from "../src/objects/explain.ts";
+import { labelCommand } from "../src/objects/label.ts";
+import { topCommand } from "../src/objects/top.ts";
 import {
   type CommandsInNamespace,
   namespaceFactory,
   type ObjectsCluster,
   openObjectsCluster,
-} from "./objects-cluster.js";
+} from "./objects-cluster.ts";
 
 const LIMIT_MS = 60_000;
 

@@ -8,23 +8,23 @@ import { join } from "node:path";
 import { CONFIG_MAPS, DEPLOYMENTS, PODS } from "@sagong/api";
 import { typeCommand } from "@sagong/base/testing";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { applyCommand } from "../src/objects/apply.js";
-import { deleteCommand } from "../src/objects/delete.js";
-import { describeCommand } from "../src/objects/describe.js";
-import { diffCommand } from "../src/objects/diff.js";
-import { getCommand } from "../src/objects/get.js";
-import { logsCommand } from "../src/objects/logs.js";
-import { planCommand } from "../src/objects/plan.js";
-import { rolloutCommand } from "../src/objects/rollout.js";
-import { scaleCommand } from "../src/objects/scale.js";
-import { waitCommand } from "../src/objects/wait.js";
+import { applyCommand } from "../src/objects/apply.ts";
+import { deleteCommand } from "../src/objects/delete.ts";
+import { describeCommand } from "../src/objects/describe.ts";
+import { diffCommand } from "../src/objects/diff.ts";
+import { getCommand } from "../src/objects/get.ts";
+import { logsCommand } from "../src/objects/logs.ts";
+import { planCommand } from "../src/objects/plan.ts";
+import { rolloutCommand } from "../src/objects/rollout.ts";
+import { scaleCommand } from "../src/objects/scale.ts";
+import { waitCommand } from "../src/objects/wait.ts";
 import {
   type CommandsInNamespace,
   namespaceFactory,
   type ObjectsCluster,
   openObjectsCluster,
   type CommandResult,
-} from "./objects-cluster.js";
+} from "./objects-cluster.ts";
 
 /** Long timeout, because these tests start and stop processes on a possibly busy machine. */
 const LIMIT_MS = 60_000;

@@ -7,12 +7,12 @@ import { readFile } from "node:fs/promises";
 import { CALL_NAMES } from "@sagong/console";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { consoleCommand } from "../src/console/console-command.js";
-import { type ObjectsCluster, openObjectsCluster } from "./objects-cluster.js";
-import { NOT_RUN, type CommandRun, RUNS } from "./planted/command-runs.js";
-import { callInputs, signIn, STREAM_INPUTS } from "./planted/console-runs.js";
-import { EVIL, MARKER, PIN, plantHostileText } from "./planted/plant.js";
-import { helpOfAllCommands, type CommandOutput, runCommand } from "./planted/run-command.js";
+import { consoleCommand } from "../src/console/console-command.ts";
+import { type ObjectsCluster, openObjectsCluster } from "./objects-cluster.ts";
+import { NOT_RUN, type CommandRun, RUNS } from "./planted/command-runs.ts";
+import { callInputs, signIn, STREAM_INPUTS } from "./planted/console-runs.ts";
+import { EVIL, MARKER, PIN, plantHostileText } from "./planted/plant.ts";
+import { helpOfAllCommands, type CommandOutput, runCommand } from "./planted/run-command.ts";
 
 let cluster: ObjectsCluster;
 let past: string;

@@ -22,7 +22,7 @@ import { buildImage, hostPlatform, ImageStore, type Platform } from "@sagong/nod
 import { openNodeRuntime } from "@sagong/node/runtime";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { namespaceFactory, type ObjectsCluster, openObjectsCluster } from "./objects-cluster.js";
+import { namespaceFactory, type ObjectsCluster, openObjectsCluster } from "./objects-cluster.ts";
 
 const missing = missingForImages(process.env);
 const title = missing === undefined ? "sendImages()" : `sendImages() (skipped: ${missing})`;

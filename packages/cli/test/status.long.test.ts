@@ -9,18 +9,18 @@ import { openSession } from "@sagong/client/session";
 import { startAnsweringServer } from "@sagong/fixtures/answering-server";
 import { readClusterStatus } from "@sagong/insight/status";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { applyCommand } from "../src/objects/apply.js";
-import { deleteCommand } from "../src/objects/delete.js";
-import { rolloutCommand } from "../src/objects/rollout.js";
-import { statusCommand } from "../src/objects/status.js";
-import { waitCommand } from "../src/objects/wait.js";
-import { whyCommand } from "../src/objects/why.js";
+import { applyCommand } from "../src/objects/apply.ts";
+import { deleteCommand } from "../src/objects/delete.ts";
+import { rolloutCommand } from "../src/objects/rollout.ts";
+import { statusCommand } from "../src/objects/status.ts";
+import { waitCommand } from "../src/objects/wait.ts";
+import { whyCommand } from "../src/objects/why.ts";
 import {
   type CommandsInNamespace,
   namespaceFactory,
   type ObjectsCluster,
   openObjectsCluster,
-} from "./objects-cluster.js";
+} from "./objects-cluster.ts";
 
 const LIMIT_MS = 60_000;
 const SAGONG = fileURLToPath(new URL("../bin/sagong.mjs", import.meta.url));

@@ -11,8 +11,8 @@ import { writeKubeconfig } from "@sagong/client/pki";
 import { loadKubeconfig, RestConnection } from "@sagong/client/rest";
 import { startConsole } from "@sagong/console";
 import { expect, vi } from "vitest";
-import { applyCommand } from "../src/objects/apply.js";
-import type { ObjectsCluster, CommandResult } from "./objects-cluster.js";
+import { applyCommand } from "../src/objects/apply.ts";
+import type { ObjectsCluster, CommandResult } from "./objects-cluster.ts";
 
 export interface Member {
   /** `objects` are the standard input. */

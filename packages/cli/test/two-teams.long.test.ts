@@ -8,20 +8,20 @@ import { DEPLOYMENTS, NAMESPACES, SECRETS } from "@sagong/api";
 import { assertDefined } from "@sagong/base";
 import { markdownTable } from "@sagong/base/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { COMMANDS } from "../src/commands.js";
-import { annotateCommand } from "../src/objects/annotate.js";
-import { applyCommand } from "../src/objects/apply.js";
-import { deleteCommand } from "../src/objects/delete.js";
-import { describeCommand } from "../src/objects/describe.js";
-import { diffCommand } from "../src/objects/diff.js";
-import { getCommand } from "../src/objects/get.js";
-import { historyCommand } from "../src/objects/history.js";
-import { planCommand } from "../src/objects/plan.js";
-import { topCommand } from "../src/objects/top.js";
-import { undoCommand } from "../src/objects/undo.js";
-import { whatIfCommand } from "../src/objects/what-if.js";
-import { whyCommand } from "../src/objects/why.js";
-import { type ObjectsCluster, openObjectsCluster } from "./objects-cluster.js";
+import { COMMANDS } from "../src/commands.ts";
+import { annotateCommand } from "../src/objects/annotate.ts";
+import { applyCommand } from "../src/objects/apply.ts";
+import { deleteCommand } from "../src/objects/delete.ts";
+import { describeCommand } from "../src/objects/describe.ts";
+import { diffCommand } from "../src/objects/diff.ts";
+import { getCommand } from "../src/objects/get.ts";
+import { historyCommand } from "../src/objects/history.ts";
+import { planCommand } from "../src/objects/plan.ts";
+import { topCommand } from "../src/objects/top.ts";
+import { undoCommand } from "../src/objects/undo.ts";
+import { whatIfCommand } from "../src/objects/what-if.ts";
+import { whyCommand } from "../src/objects/why.ts";
+import { type ObjectsCluster, openObjectsCluster } from "./objects-cluster.ts";
 import {
   addSharedNode,
   addTeam,
@@ -32,7 +32,7 @@ import {
   type Member,
   SHARED_NODE,
   startPods,
-} from "./team-cluster.js";
+} from "./team-cluster.ts";
 
 const GUIDE = readFileSync(new URL("../../../docs/operate/access.md", import.meta.url), "utf8");
 const PAGE = readFileSync(

@@ -2,9 +2,9 @@
 import { INGRESSES, PODS, SECRETS } from "@sagong/api";
 import { isReady } from "@sagong/api/types";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { undoCommand } from "../src/objects/undo.js";
-import { whyCommand } from "../src/objects/why.js";
-import { namespaceFactory, type ObjectsCluster, openObjectsCluster } from "./objects-cluster.js";
+import { undoCommand } from "../src/objects/undo.ts";
+import { whyCommand } from "../src/objects/why.ts";
+import { namespaceFactory, type ObjectsCluster, openObjectsCluster } from "./objects-cluster.ts";
 
 const MERGE = { type: "merge" } as const;
 let cluster: ObjectsCluster;

@@ -15,10 +15,10 @@ import { RELEASE, RELEASED_BY } from "@sagong/api/extensions";
 import type { ObjectClient } from "@sagong/client";
 import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { historyCommand } from "../src/objects/history.js";
-import { undoCommand } from "../src/objects/undo.js";
+import { historyCommand } from "../src/objects/history.ts";
+import { undoCommand } from "../src/objects/undo.ts";
 import type { Command } from "@sagong/base/terminal";
-import { type CommandResult, type ObjectsCluster, openObjectsCluster } from "./objects-cluster.js";
+import { type CommandResult, type ObjectsCluster, openObjectsCluster } from "./objects-cluster.ts";
 
 const MERGE = { type: "merge" } as const;
 const WAIT = { timeout: 30_000 };

@@ -1,17 +1,17 @@
 /** `why`, `plan` and `what-if` with a real API server: their output, and that they change nothing. */
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { applyCommand } from "../src/objects/apply.js";
-import { getCommand } from "../src/objects/get.js";
-import { planCommand } from "../src/objects/plan.js";
-import { waitCommand } from "../src/objects/wait.js";
-import { whatIfCommand } from "../src/objects/what-if.js";
-import { whyCommand } from "../src/objects/why.js";
+import { applyCommand } from "../src/objects/apply.ts";
+import { getCommand } from "../src/objects/get.ts";
+import { planCommand } from "../src/objects/plan.ts";
+import { waitCommand } from "../src/objects/wait.ts";
+import { whatIfCommand } from "../src/objects/what-if.ts";
+import { whyCommand } from "../src/objects/why.ts";
 import {
   type CommandsInNamespace,
   namespaceFactory,
   type ObjectsCluster,
   openObjectsCluster,
-} from "./objects-cluster.js";
+} from "./objects-cluster.ts";
 
 /** Long timeout, because these tests start and stop processes on a possibly busy machine. */
 const LIMIT_MS = 60_000;

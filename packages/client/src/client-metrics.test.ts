@@ -1,8 +1,8 @@
 import { ApiError, PODS } from "@sagong/api";
 import { MetricsRegistry, VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { withClientMetrics } from "./client-metrics.js";
-import type { ObjectClient } from "./object-client.js";
+import { withClientMetrics } from "./client-metrics.ts";
+import type { ObjectClient } from "./object-client.ts";
 
 it("withClientMetrics() counts requests by method and code", async () => {
   const registry = new MetricsRegistry();

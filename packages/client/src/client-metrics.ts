@@ -7,7 +7,7 @@ import {
   type MethodLabels,
   type MetricsRegistry,
 } from "@sagong/base";
-import type { ObjectClient } from "./object-client.js";
+import type { ObjectClient } from "./object-client.ts";
 
 export interface ClientMetricsOptions {
   readonly clock: Clock;

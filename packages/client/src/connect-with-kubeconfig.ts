@@ -3,13 +3,13 @@
  */
 import { controllerUser } from "@sagong/api/access";
 import type { Clock, MetricsRegistry } from "@sagong/base";
-import { withClientMetrics } from "./client-metrics.js";
-import { currentCertificate, type ServingKeyPair } from "./current-certificate.js";
-import { createGrpcObjectClient } from "./grpc/grpc-object-client.js";
-import type { ObjectClient } from "./object-client.js";
-import { type Kubeconfig, loadKubeconfig } from "./rest/kubeconfig.js";
-import { RestConnection } from "./rest/rest-connection.js";
-import { RestObjectClient } from "./rest/rest-object-client.js";
+import { withClientMetrics } from "./client-metrics.ts";
+import { currentCertificate, type ServingKeyPair } from "./current-certificate.ts";
+import { createGrpcObjectClient } from "./grpc/grpc-object-client.ts";
+import type { ObjectClient } from "./object-client.ts";
+import { type Kubeconfig, loadKubeconfig } from "./rest/kubeconfig.ts";
+import { RestConnection } from "./rest/rest-connection.ts";
+import { RestObjectClient } from "./rest/rest-object-client.ts";
 
 export interface ConnectedClient {
   readonly client: ObjectClient;

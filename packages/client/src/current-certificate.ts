@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import type { Kubeconfig } from "./rest/kubeconfig.js";
+import type { Kubeconfig } from "./rest/kubeconfig.ts";
 
 export interface ServingKeyPair {
   /** CA that signed the other side's certificate, in PEM format. Undefined: the system's CAs. */

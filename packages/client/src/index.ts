@@ -1,6 +1,6 @@
 /** The client interface to any API server. */
-export { type ConnectedClient, connectWithKubeconfig } from "./connect-with-kubeconfig.js";
-export { currentCertificate, type ServingKeyPair } from "./current-certificate.js";
+export { type ConnectedClient, connectWithKubeconfig } from "./connect-with-kubeconfig.ts";
+export { currentCertificate, type ServingKeyPair } from "./current-certificate.ts";
 export type {
   CreateOptions,
   DeleteOptions,
@@ -13,10 +13,10 @@ export type {
   UpdateOptions,
   WatchOptions,
   WriteOptions,
-} from "./object-client.js";
+} from "./object-client.ts";
 export {
   type AnyOptions,
   type Forward,
   InterceptingClient,
   type ObjectRequest,
-} from "./intercepting-client.js";
+} from "./intercepting-client.ts";

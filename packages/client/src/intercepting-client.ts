@@ -9,7 +9,7 @@ import type {
   RequestOptions,
   UpdateOptions,
   WriteOptions,
-} from "./object-client.js";
+} from "./object-client.ts";
 
 /** A request in the terms of authorization and audit. */
 export interface ObjectRequest {

@@ -5,7 +5,7 @@
  * by service name. Pure.
  */
 import { decodeUtf8 } from "@sagong/base";
-import type { Workload, WorkloadPort } from "./workload.js";
+import type { Workload, WorkloadPort } from "./workload.ts";
 
 /** Ports of official images, by the last part of their names. */
 const IMAGE_PORTS: Readonly<Record<string, number>> = {

@@ -1,7 +1,7 @@
-import { chooseFiles } from "./compose/choose-files.js";
-import { projectName } from "./compose/project-name.js";
-import type { ImportedProject, ImportOptions } from "./import-files.js";
-import { Remarks } from "./source/remarks.js";
+import { chooseFiles } from "./compose/choose-files.ts";
+import { projectName } from "./compose/project-name.ts";
+import type { ImportedProject, ImportOptions } from "./import-files.ts";
+import { Remarks } from "./source/remarks.ts";
 
 /** Finds a project's name and files without the variables of its services. Throws `ImportError`. */
 export function identifyProject(choice: ImportOptions): ImportedProject {

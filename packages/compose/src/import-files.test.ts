@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { container, importInMemory, pod } from "./testing/imported.js";
+import { container, importInMemory, pod } from "./testing/imported.ts";
 
 const RESTARTS = "services: other clusters restart each one that ends, whatever its restart policy";
 const NEW_VOLUMES =

@@ -1,23 +1,23 @@
 /** Converts compose files or Marathon apps to manifests. The content of the first file determines the format. */
 import { quoteIfNeeded } from "@sagong/base";
-import type { Variables } from "./compose/interpolate.js";
-import { withAddresses } from "./addresses.js";
-import type { LiveSettings, ProductionSettings } from "./compose/compose-context.js";
-import { readCompose } from "./compose/compose-to-workloads.js";
-import { chooseFiles } from "./compose/choose-files.js";
-import { type ComposeProject, loadProject } from "./compose/load-project.js";
-import { folderProjectName } from "./compose/project-name.js";
-import { readMarathon } from "./marathon/read-marathon.js";
-import { dropInvalidSettings } from "./manifests/fit-workload.js";
-import { type ManifestFile, writeManifests } from "./manifests/workloads-to-manifests.js";
-import { notifySecretOf } from "./production/notify-secret.js";
-import { productionWorkloads } from "./production/production-workloads.js";
-import { withSecretCommands } from "./production/secret-commands.js";
-import { ImportError } from "./source/import-error.js";
-import { type Remark, Remarks } from "./source/remarks.js";
-import type { SourceFiles } from "./source/source-files.js";
-import { isSourceMap } from "./source/source-tree.js";
-import type { Workload } from "./workload.js";
+import type { Variables } from "./compose/interpolate.ts";
+import { withAddresses } from "./addresses.ts";
+import type { LiveSettings, ProductionSettings } from "./compose/compose-context.ts";
+import { readCompose } from "./compose/compose-to-workloads.ts";
+import { chooseFiles } from "./compose/choose-files.ts";
+import { type ComposeProject, loadProject } from "./compose/load-project.ts";
+import { folderProjectName } from "./compose/project-name.ts";
+import { readMarathon } from "./marathon/read-marathon.ts";
+import { dropInvalidSettings } from "./manifests/fit-workload.ts";
+import { type ManifestFile, writeManifests } from "./manifests/workloads-to-manifests.ts";
+import { notifySecretOf } from "./production/notify-secret.ts";
+import { productionWorkloads } from "./production/production-workloads.ts";
+import { withSecretCommands } from "./production/secret-commands.ts";
+import { ImportError } from "./source/import-error.ts";
+import { type Remark, Remarks } from "./source/remarks.ts";
+import type { SourceFiles } from "./source/source-files.ts";
+import { isSourceMap } from "./source/source-tree.ts";
+import type { Workload } from "./workload.ts";
 
 export interface ImportOptions {
   /**

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { importFiles } from "./import-files.js";
-import { container, importInMemory, memoryFiles } from "./testing/imported.js";
+import { importFiles } from "./import-files.ts";
+import { container, importInMemory, memoryFiles } from "./testing/imported.ts";
 
 describe("importFiles() of a compose project", () => {
   it("merges files, and resolves include and extends", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { FileAccess } from "./source/source-files.js";
-import { container, importInMemory, memoryFiles, pod } from "./testing/imported.js";
+import type { FileAccess } from "./source/source-files.ts";
+import { container, importInMemory, memoryFiles, pod } from "./testing/imported.ts";
 
 const LIVE = { live: { volumesFolder: "/data" } };
 const annotated = (annotations: object): object => ({

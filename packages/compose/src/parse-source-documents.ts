@@ -4,8 +4,8 @@
  */
 import { ObjectError, readDocuments } from "@sagong/client/objects";
 import { type Alias, isAlias, isMap, isNode, isScalar, isSeq, visit, type YAMLMap } from "yaml";
-import { ImportError } from "./source/import-error.js";
-import type { SourceDocument, SourcePath, SourceTree } from "./source/source-tree.js";
+import { ImportError } from "./source/import-error.ts";
+import type { SourceDocument, SourcePath, SourceTree } from "./source/source-tree.ts";
 
 /**
  * Maximum size of a document after its aliases are expanded. Nested aliases could expand to

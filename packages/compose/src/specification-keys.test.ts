@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { type ImportOptions, importFiles } from "./import-files.js";
-import { ImportError } from "./source/import-error.js";
-import type { Remark } from "./source/remarks.js";
-import { memoryFiles } from "./testing/imported.js";
-import { SPECIFICATION_KEYS } from "./testing/specification-keys.js";
+import { type ImportOptions, importFiles } from "./import-files.ts";
+import { ImportError } from "./source/import-error.ts";
+import type { Remark } from "./source/remarks.ts";
+import { memoryFiles } from "./testing/imported.ts";
+import { SPECIFICATION_KEYS } from "./testing/specification-keys.ts";
 
 type Values = Readonly<Record<string, unknown>>;
 

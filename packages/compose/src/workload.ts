@@ -10,7 +10,7 @@ import type {
   RestartPolicy,
 } from "@sagong/api/extensions";
 import type { Container, EnvVar, PodSpec, Volume } from "@sagong/api/gen/core-v1";
-import type { Build } from "./build.js";
+import type { Build } from "./build.ts";
 
 export interface Workload {
   /** The DNS label under which other workloads reach this one. */

@@ -8,8 +8,8 @@ import {
   EventRecorder,
   type RunningComponent,
 } from "@sagong/client/controller";
-import { GarbageCollector } from "./garbage-collector/reconciler.js";
-import { NamespaceController } from "./namespace/reconciler.js";
+import { GarbageCollector } from "./garbage-collector/reconciler.ts";
+import { NamespaceController } from "./namespace/reconciler.ts";
 
 /** Resolves when the controllers work. Rejects if the API server does not list its resources. */
 export async function startCleanupControllers(

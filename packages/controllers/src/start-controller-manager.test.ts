@@ -11,8 +11,8 @@ import {
   advanceUntilSettled,
 } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { startControllerManager } from "./start-controller-manager.js";
-import { createUnreliableClient } from "./testing/unreliable-client.js";
+import { startControllerManager } from "./start-controller-manager.ts";
+import { createUnreliableClient } from "./testing/unreliable-client.ts";
 
 let clock: VirtualClock;
 let cluster: MemoryCluster;

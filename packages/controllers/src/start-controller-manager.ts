@@ -16,7 +16,7 @@ import {
   type ControllerSettings,
   immediateControllers,
   deferredControllers,
-} from "./all-controllers.js";
+} from "./all-controllers.ts";
 
 export interface ControllerManagerOptions extends ControllerSettings {
   /**

@@ -17,8 +17,8 @@ import type { RunningComponent } from "@sagong/client/controller";
 import { advanceClock, advanceUntilSettled, openMemoryCluster } from "@sagong/insight/fork";
 import { startScheduler } from "@sagong/scheduler";
 import { beforeAll, describe, expect, it } from "vitest";
-import { startSimulatedNodes } from "./simulated-nodes/index.js";
-import { startControllerManager } from "./start-controller-manager.js";
+import { startSimulatedNodes } from "./simulated-nodes/index.ts";
+import { startControllerManager } from "./start-controller-manager.ts";
 
 const MEASURES = ["requests", "storeWrites", "watchEvents", "timers"] as const;
 type Counts = Record<(typeof MEASURES)[number], number>;

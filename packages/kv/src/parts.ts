@@ -3,21 +3,21 @@
  * instead of calling `startStore`. This is not a public API.
  */
 // State and disk
-export { hasIdentity, identityOf } from "./cluster/data-dir.js";
-export { DataDirError } from "./disk/data-dir-error.js";
+export { hasIdentity, identityOf } from "./cluster/data-dir.ts";
+export { DataDirError } from "./disk/data-dir-error.ts";
 export {
   fileLogMethods,
   type LogOptions,
   type MediumOptions,
   type MemberDisk,
-} from "./disk/member-disk.js";
-export { type OpenState, openState } from "./state/open-state.js";
-export type { Pair, StateMedium } from "./backend/state-medium.js";
-export type { StoreLimits } from "./mvcc/store-limits.js";
-export { isDamage } from "./state/load-state.js";
+} from "./disk/member-disk.ts";
+export { type OpenState, openState } from "./state/open-state.ts";
+export type { Pair, StateMedium } from "./backend/state-medium.ts";
+export type { StoreLimits } from "./mvcc/store-limits.ts";
+export { isDamage } from "./state/load-state.ts";
 // The database below the medium
-export { BackendError } from "./backend/backend-error.js";
-export type { BlockFileLimits } from "./backend/database-folder.js";
+export { BackendError } from "./backend/backend-error.ts";
+export type { BlockFileLimits } from "./backend/database-folder.ts";
 export type {
   Database,
   DatabaseBatch,
@@ -27,25 +27,25 @@ export type {
   Databases,
   DatabaseSnapshot,
   KeyBounds,
-} from "./backend/databases.js";
-export { DiskBudget } from "./backend/disk-budget.js";
-export { LevelBackend } from "./backend/level-backend.js";
+} from "./backend/databases.ts";
+export { DiskBudget } from "./backend/disk-budget.ts";
+export { LevelBackend } from "./backend/level-backend.ts";
 // Identity
-export { findExistingCluster } from "./cluster/find-existing-cluster.js";
+export { findExistingCluster } from "./cluster/find-existing-cluster.ts";
 export {
   type ClusterIdentity,
   deriveIdentity,
   idText,
   type MemberIdentity,
-} from "./cluster/identity.js";
+} from "./cluster/identity.ts";
 // The member around its state
-export { MemberRemovedError } from "./cluster/membership-follower.js";
-export type { MemberDependencies } from "./member/surroundings.js";
-export { type RunningMember, startMember } from "./member/member.js";
-export type { MemberParts } from "./member/open-parts.js";
+export { MemberRemovedError } from "./cluster/membership-follower.ts";
+export type { MemberDependencies } from "./member/surroundings.ts";
+export { type RunningMember, startMember } from "./member/member.ts";
+export type { MemberParts } from "./member/open-parts.ts";
 // Metrics
 export { MetricsRegistry } from "@sagong/base";
-export { createStoreMetrics, type StoreMetrics } from "./http/store-metrics.js";
+export { createStoreMetrics, type StoreMetrics } from "./http/store-metrics.ts";
 // Entries of the log
-export { lastEntryWithData } from "./consensus/startup-gate.js";
-export { RequestBatch } from "./gen/store.js";
+export { lastEntryWithData } from "./consensus/startup-gate.ts";
+export { RequestBatch } from "./gen/store.ts";

@@ -19,7 +19,7 @@ import {
   stopMember,
   temporaryDir,
   type TestMember,
-} from "./member-cluster.js";
+} from "./member-cluster.ts";
 
 const AUTHORITY = testAuthority();
 const SERVER = AUTHORITY.issue({ commonName: "server", addresses: ["127.0.0.1"] });

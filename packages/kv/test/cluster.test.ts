@@ -12,7 +12,7 @@ import {
   PutRequest,
   RangeRequest,
   ClusterService,
-} from "../src/gen/rpc.js";
+} from "../src/gen/rpc.ts";
 import {
   clusterConfigs,
   eventually,
@@ -20,7 +20,7 @@ import {
   stopMember,
   temporaryDir,
   type TestMember,
-} from "./member-cluster.js";
+} from "./member-cluster.ts";
 
 let dir: Awaited<ReturnType<typeof temporaryDir>>;
 let members: TestMember[] = [];

@@ -3,8 +3,8 @@ import { readdir } from "node:fs/promises";
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { createChannel, RpcError } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import { KvService, PutRequest, RangeRequest } from "../src/gen/rpc.js";
-import { clusterConfigs, eventually, startDaemon, temporaryDir } from "./member-cluster.js";
+import { KvService, PutRequest, RangeRequest } from "../src/gen/rpc.ts";
+import { clusterConfigs, eventually, startDaemon, temporaryDir } from "./member-cluster.ts";
 
 const kv = KvService.methods;
 const WRITERS = 20;

@@ -12,14 +12,14 @@ import {
   PutRequest,
   RangeRequest,
   StatusRequest,
-} from "../src/gen/rpc.js";
+} from "../src/gen/rpc.ts";
 import {
   clusterConfigs,
   startMember,
   stopMember,
   temporaryDir,
   type TestMember,
-} from "./member-cluster.js";
+} from "./member-cluster.ts";
 
 const { alarm, downgrade, status } = MaintenanceService.methods;
 const key = encodeUtf8("a");

@@ -3,7 +3,7 @@ import { rm } from "node:fs/promises";
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import type { StoreConfig } from "@sagong/kv";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { ClusterService, KvService, PutRequest, RangeRequest } from "../src/gen/rpc.js";
+import { ClusterService, KvService, PutRequest, RangeRequest } from "../src/gen/rpc.ts";
 import {
   clusterConfigs,
   eventually,
@@ -11,7 +11,7 @@ import {
   stopMember,
   temporaryDir,
   type TestMember,
-} from "./member-cluster.js";
+} from "./member-cluster.ts";
 
 const { put, range } = KvService.methods;
 const { memberList } = ClusterService.methods;

@@ -10,7 +10,7 @@ import {
   eventually,
   startDaemon,
   temporaryDir,
-} from "./member-cluster.js";
+} from "./member-cluster.ts";
 
 const isInstalled = spawnSync("etcdctl", ["version"]).status === 0;
 const inCi = process.env["CI"] === "true";

@@ -3,11 +3,11 @@ import { assertDefined, encodeUtf8, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createChannel } from "@sagong/rpc";
 import { expect, it } from "vitest";
-import { DataDirError } from "../src/disk/data-dir-error.js";
-import type { MemberDisk } from "../src/disk/member-disk.js";
-import { KvService, PutRequest } from "../src/gen/rpc.js";
-import { memoryMemberDisk, startStore } from "../src/index.js";
-import { clusterConfigs, eventually } from "./member-cluster.js";
+import { DataDirError } from "../src/disk/data-dir-error.ts";
+import type { MemberDisk } from "../src/disk/member-disk.ts";
+import { KvService, PutRequest } from "../src/gen/rpc.ts";
+import { memoryMemberDisk, startStore } from "../src/index.ts";
+import { clusterConfigs, eventually } from "./member-cluster.ts";
 
 const LIMIT_MS = 30_000;
 

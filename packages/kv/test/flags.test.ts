@@ -8,8 +8,8 @@ import { createLogger, encodeUtf8 } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createChannel } from "@sagong/rpc";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { loadStoreConfig, memoryMemberDisk, type RunningStore, startStore } from "../src/index.js";
-import { KvService, PutRequest } from "../src/testing/index.js";
+import { loadStoreConfig, memoryMemberDisk, type RunningStore, startStore } from "../src/index.ts";
+import { KvService, PutRequest } from "../src/testing/index.ts";
 
 let folder: string;
 let messages: string[];

@@ -10,8 +10,8 @@ import {
   PutRequest,
   RangeRequest,
   TxnRequest,
-} from "../src/gen/rpc.js";
-import type { LoadReport } from "../src/http/load-report.js";
+} from "../src/gen/rpc.ts";
+import type { LoadReport } from "../src/http/load-report.ts";
 import {
   clusterConfigs,
   eventually,
@@ -19,7 +19,7 @@ import {
   stopMember,
   temporaryDir,
   type TestMember,
-} from "./member-cluster.js";
+} from "./member-cluster.ts";
 
 const kv = KvService.methods;
 const MIB = 1024 * 1024;

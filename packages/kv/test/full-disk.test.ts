@@ -5,8 +5,8 @@
 import { encodeUtf8 } from "@sagong/base";
 import { createChannel, RpcError } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import { KvService, PutRequest, RangeRequest } from "../src/gen/rpc.js";
-import { clusterConfigs, eventually, startDaemon, temporaryDir } from "./member-cluster.js";
+import { KvService, PutRequest, RangeRequest } from "../src/gen/rpc.ts";
+import { clusterConfigs, eventually, startDaemon, temporaryDir } from "./member-cluster.ts";
 
 const kv = KvService.methods;
 /** The unit is 512 or 1,024 bytes, depending on the shell. */

@@ -31,7 +31,7 @@ import {
   stopMember,
   temporaryDir,
   type TestMember,
-} from "./member-cluster.js";
+} from "./member-cluster.ts";
 
 const CERTIFICATE = testCertificate("localhost");
 const SECRET = "/registry/secrets/default/a";

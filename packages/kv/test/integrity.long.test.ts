@@ -7,9 +7,9 @@ import { join } from "node:path";
 import { createLogger, encodeUtf8, type LogRecord, seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { readRecordedIdentity } from "../src/cluster/data-dir.js";
-import type { StoreConfig } from "../src/config/store-config.js";
-import { nodeMemberDisk } from "../src/disk/node-member-disk.js";
+import { readRecordedIdentity } from "../src/cluster/data-dir.ts";
+import type { StoreConfig } from "../src/config/store-config.ts";
+import { nodeMemberDisk } from "../src/disk/node-member-disk.ts";
 import {
   AlarmRequest,
   AlarmType,
@@ -22,9 +22,9 @@ import {
   MaintenanceService,
   PutRequest,
   RangeRequest,
-} from "../src/gen/rpc.js";
-import { KvStateMachine, type KvStateMachineParts } from "../src/state/kv-state-machine.js";
-import { openState } from "../src/state/open-state.js";
+} from "../src/gen/rpc.ts";
+import { KvStateMachine, type KvStateMachineParts } from "../src/state/kv-state-machine.ts";
+import { openState } from "../src/state/open-state.ts";
 import {
   clusterConfigs,
   eventually,
@@ -32,8 +32,8 @@ import {
   stopMember,
   temporaryDir,
   type TestMember,
-} from "./member-cluster.js";
-import { keysOfLease } from "../src/testing/keys-of-lease.js";
+} from "./member-cluster.ts";
+import { keysOfLease } from "../src/testing/keys-of-lease.ts";
 
 const kv = KvService.methods;
 const { alarm, hashKv } = MaintenanceService.methods;

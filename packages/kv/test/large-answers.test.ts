@@ -9,14 +9,14 @@ import {
   RangeRequest,
   type RequestOp,
   TxnRequest,
-} from "../src/gen/rpc.js";
+} from "../src/gen/rpc.ts";
 import {
   clusterConfigs,
   startMember,
   stopMember,
   temporaryDir,
   type TestMember,
-} from "./member-cluster.js";
+} from "./member-cluster.ts";
 
 const kv = KvService.methods;
 const COUNT = 10;

@@ -1,7 +1,7 @@
 import { realClock } from "@sagong/base/real";
 import { expect, it, onTestFinished } from "vitest";
-import { createEtcdClient, type EtcdClient } from "../src/client/index.js";
-import { clusterConfigs, startMember, stopMember, temporaryDir } from "./member-cluster.js";
+import { createEtcdClient, type EtcdClient } from "../src/client/index.ts";
+import { clusterConfigs, startMember, stopMember, temporaryDir } from "./member-cluster.ts";
 
 const TTL = 600;
 const [IDLE, RENEWED] = [1n, 2n];

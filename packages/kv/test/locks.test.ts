@@ -5,9 +5,9 @@
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CampaignRequest, ElectionService, LeaderRequest } from "../src/gen/election.js";
-import { LockRequest, LockService } from "../src/gen/lock.js";
-import { KvService, LeaseGrantRequest, LeaseService, RangeRequest } from "../src/gen/rpc.js";
+import { CampaignRequest, ElectionService, LeaderRequest } from "../src/gen/election.ts";
+import { LockRequest, LockService } from "../src/gen/lock.ts";
+import { KvService, LeaseGrantRequest, LeaseService, RangeRequest } from "../src/gen/rpc.ts";
 import {
   clusterConfigs,
   eventually,
@@ -15,7 +15,7 @@ import {
   stopMember,
   temporaryDir,
   type TestMember,
-} from "./member-cluster.js";
+} from "./member-cluster.ts";
 
 let dir: Awaited<ReturnType<typeof temporaryDir>>;
 let member: TestMember;

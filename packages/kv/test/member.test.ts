@@ -24,7 +24,7 @@ import {
   type WatchResponse,
   WatchService,
   ClusterService,
-} from "../src/gen/rpc.js";
+} from "../src/gen/rpc.ts";
 import {
   clusterConfigs,
   eventually,
@@ -32,7 +32,7 @@ import {
   stopMember,
   temporaryDir,
   type TestMember,
-} from "./member-cluster.js";
+} from "./member-cluster.ts";
 
 const bytes = encodeUtf8;
 let dir: Awaited<ReturnType<typeof temporaryDir>>;

@@ -2,8 +2,8 @@
 import { decodeUtf8, encodeUtf8, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { createEtcdClient, type EtcdClient } from "../src/client/index.js";
-import { loadStoreConfig, memoryMemberDisk, type RunningStore, startStore } from "../src/index.js";
+import { createEtcdClient, type EtcdClient } from "../src/client/index.ts";
+import { loadStoreConfig, memoryMemberDisk, type RunningStore, startStore } from "../src/index.ts";
 
 const clock = realClock();
 let store: RunningStore;

@@ -6,8 +6,8 @@ import { readFileSync } from "node:fs";
 import { encodeUtf8 } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { createEtcdClient } from "../src/client/create-etcd-client.js";
-import { ClusterService, WatchCreateRequest, WatchService } from "../src/gen/rpc.js";
+import { createEtcdClient } from "../src/client/create-etcd-client.ts";
+import { ClusterService, WatchCreateRequest, WatchService } from "../src/gen/rpc.ts";
 import {
   clusterConfigs,
   eventually,
@@ -15,7 +15,7 @@ import {
   stopMember,
   temporaryDir,
   type TestMember,
-} from "./member-cluster.js";
+} from "./member-cluster.ts";
 
 const PUTS = 30;
 const HEARTBEAT_MS = 50;

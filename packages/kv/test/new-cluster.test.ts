@@ -2,10 +2,10 @@
 import { createLogger, encodeUtf8 } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { ClusterService, KvService, PutRequest } from "../src/gen/rpc.js";
-import { loadStoreConfig, memoryMemberDisk, type RunningStore, startStore } from "../src/index.js";
-import type { StoreDependencies } from "../src/member/daemon.js";
-import { eventually, temporaryDir } from "./member-cluster.js";
+import { ClusterService, KvService, PutRequest } from "../src/gen/rpc.ts";
+import { loadStoreConfig, memoryMemberDisk, type RunningStore, startStore } from "../src/index.ts";
+import type { StoreDependencies } from "../src/member/daemon.ts";
+import { eventually, temporaryDir } from "./member-cluster.ts";
 
 const READY = "ready to serve client requests";
 

@@ -20,9 +20,9 @@ import {
   WatchCreateRequest,
   type WatchResponse,
   WatchService,
-} from "../src/gen/rpc.js";
-import { WebAccess } from "../src/http/cors-and-host-whitelist.js";
-import { clusterConfigs } from "./member-cluster.js";
+} from "../src/gen/rpc.ts";
+import { WebAccess } from "../src/http/cors-and-host-whitelist.ts";
+import { clusterConfigs } from "./member-cluster.ts";
 
 const MIB = 1024 * 1024;
 const SECRET = bytes("/registry/secrets/default/a");

@@ -6,7 +6,7 @@ import { encodeUtf8 } from "@sagong/base";
 import { IS_LINUX } from "@sagong/base/real";
 import { FileDescriptorProto, ServerReflectionService } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { KvService, PutRequest } from "../src/gen/rpc.js";
+import { KvService, PutRequest } from "../src/gen/rpc.ts";
 import {
   clusterConfigs,
   eventually,
@@ -14,7 +14,7 @@ import {
   stopMember,
   temporaryDir,
   type TestMember,
-} from "./member-cluster.js";
+} from "./member-cluster.ts";
 
 /**
  * The metrics that etcd's own dashboard and alerts (contrib/mixin) and other well-known dashboards

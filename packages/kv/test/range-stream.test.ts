@@ -1,15 +1,15 @@
 import { encodeUtf8 } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { createEtcdClient, type EtcdClient } from "../src/client/index.js";
-import { KvService, RangeRequest, type RangeResponse, SortOrder } from "../src/gen/rpc.js";
+import { createEtcdClient, type EtcdClient } from "../src/client/index.ts";
+import { KvService, RangeRequest, type RangeResponse, SortOrder } from "../src/gen/rpc.ts";
 import {
   clusterConfigs,
   startMember,
   stopMember,
   temporaryDir,
   type TestMember,
-} from "./member-cluster.js";
+} from "./member-cluster.ts";
 
 const ALL = { key: encodeUtf8("k"), rangeEnd: encodeUtf8("l") };
 const COUNT = 12;

@@ -17,7 +17,7 @@ import {
   MaintenanceService,
   PutRequest,
   StatusRequest,
-} from "../src/gen/rpc.js";
+} from "../src/gen/rpc.ts";
 import {
   clusterConfigs,
   eventually,
@@ -25,7 +25,7 @@ import {
   stopMember,
   temporaryDir,
   type TestMember,
-} from "./member-cluster.js";
+} from "./member-cluster.ts";
 
 const NO_SPACE = "RpcError: etcdserver: mvcc: database space exceeded";
 const MEBIBYTE = 1024 ** 2;

@@ -7,13 +7,13 @@ import { realClock } from "@sagong/base/real";
 import { encodeProposals, type Entry } from "@sagong/raft";
 import { createMemoryChannel } from "@sagong/rpc";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
-import { range } from "../src/apply/range.js";
-import { Authorization } from "../src/auth/authorization.js";
-import { LevelBackend } from "../src/backend/level-backend.js";
-import type { ClusterIdentity } from "../src/cluster/identity.js";
-import type { StoreConfig } from "../src/config/store-config.js";
-import { nodeMemberDisk } from "../src/disk/node-member-disk.js";
-import { StoreError } from "../src/errors/store-error.js";
+import { range } from "../src/apply/range.ts";
+import { Authorization } from "../src/auth/authorization.ts";
+import { LevelBackend } from "../src/backend/level-backend.ts";
+import type { ClusterIdentity } from "../src/cluster/identity.ts";
+import type { StoreConfig } from "../src/config/store-config.ts";
+import { nodeMemberDisk } from "../src/disk/node-member-disk.ts";
+import { StoreError } from "../src/errors/store-error.ts";
 import {
   CompactionRequest,
   Compare,
@@ -27,18 +27,18 @@ import {
   RangeRequest,
   TxnRequest,
   WatchResponse,
-} from "../src/gen/rpc.js";
-import { InternalRequest, RequestBatch } from "../src/gen/store.js";
-import { startMember } from "../src/member/member.js";
-import { createRaftTransport, findIdentity } from "../src/member/peer-connections.js";
-import { SPACE_BLOCK } from "../src/mvcc/backend.js";
-import { STORE_LIMITS, type StoreLimits } from "../src/mvcc/store-limits.js";
-import { createMergeLoop } from "../src/state/index-loops.js";
-import { type OpenState, openState } from "../src/state/open-state.js";
-import { StepDriver } from "../src/state/step-driver.js";
-import { TINY_LIMITS } from "../src/testing/tiny-limits.js";
-import { Watcher, type WatchSink } from "../src/watch/watcher.js";
-import { clusterConfigs, temporaryDir } from "./member-cluster.js";
+} from "../src/gen/rpc.ts";
+import { InternalRequest, RequestBatch } from "../src/gen/store.ts";
+import { startMember } from "../src/member/member.ts";
+import { createRaftTransport, findIdentity } from "../src/member/peer-connections.ts";
+import { SPACE_BLOCK } from "../src/mvcc/backend.ts";
+import { STORE_LIMITS, type StoreLimits } from "../src/mvcc/store-limits.ts";
+import { createMergeLoop } from "../src/state/index-loops.ts";
+import { type OpenState, openState } from "../src/state/open-state.ts";
+import { StepDriver } from "../src/state/step-driver.ts";
+import { TINY_LIMITS } from "../src/testing/tiny-limits.ts";
+import { Watcher, type WatchSink } from "../src/watch/watcher.ts";
+import { clusterConfigs, temporaryDir } from "./member-cluster.ts";
 
 const kv = KvService.methods;
 const BUILDING = "building the index from the stored versions";

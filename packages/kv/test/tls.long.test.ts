@@ -15,7 +15,7 @@ import {
   stopMember,
   temporaryDir,
   type TestMember,
-} from "./member-cluster.js";
+} from "./member-cluster.ts";
 
 /** Each certificate is self-signed. */
 const OURS = testCertificate("localhost");

@@ -7,7 +7,7 @@ import type { StoreConfig, StoreUrl } from "@sagong/kv";
 import { type Channel, createChannel, RpcError, StatusCode } from "@sagong/rpc";
 import { testCertificate } from "@sagong/rpc/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { PermissionType } from "../src/gen/auth.js";
+import { PermissionType } from "../src/gen/auth.ts";
 import {
   AlarmAction,
   AlarmType,
@@ -23,7 +23,7 @@ import {
   RangeRequest,
   WatchCreateRequest,
   WatchService,
-} from "../src/gen/rpc.js";
+} from "../src/gen/rpc.ts";
 import {
   clusterConfigs,
   eventually,
@@ -31,7 +31,7 @@ import {
   stopMember,
   temporaryDir,
   type TestMember,
-} from "./member-cluster.js";
+} from "./member-cluster.ts";
 
 const auth = AuthService.methods;
 const kv = KvService.methods;

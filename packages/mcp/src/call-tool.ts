@@ -6,8 +6,8 @@ import type { CallToolResult } from "@modelcontextprotocol/server";
 import { discover, startDeadline } from "@sagong/client/objects";
 import { errorLine } from "@sagong/client/session";
 import { AnswerMask } from "@sagong/insight/secrets";
-import { fitAnswer } from "./fit-answer.js";
-import type { Tool, ToolInput, ToolSession } from "./tools/tool.js";
+import { fitAnswer } from "./fit-answer.ts";
+import type { Tool, ToolInput, ToolSession } from "./tools/tool.ts";
 
 export interface CallLimits {
   readonly maxAnswerBytes: number;

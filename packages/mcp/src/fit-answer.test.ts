@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { fitAnswer } from "./fit-answer.js";
+import { fitAnswer } from "./fit-answer.ts";
 
 it("fitAnswer() returns JSON within the limit, and says whether it is whole", async () => {
   await fc.assert(

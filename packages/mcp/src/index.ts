@@ -1,2 +1,2 @@
 /** A server of the Model Context Protocol, for AI agents. */
-export { serveMcp } from "./serve-mcp.js";
+export { serveMcp } from "./serve-mcp.ts";

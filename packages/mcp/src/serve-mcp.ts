@@ -4,12 +4,12 @@ import { McpServer } from "@modelcontextprotocol/server";
 import { serveStdio, StdioServerTransport } from "@modelcontextprotocol/server/stdio";
 import { Mutex, SAGONG_VERSION, seededRandom } from "@sagong/base";
 import { randomSeed } from "@sagong/base/real";
-import { type CallLimits, callTool } from "./call-tool.js";
-import { AgentChanges } from "./changes/agent-changes.js";
-import { changingTools } from "./tools/changing-tools.js";
-import { planTool } from "./tools/plan-tool.js";
-import { READING_TOOLS } from "./tools/reading-tools.js";
-import type { ToolSession } from "./tools/tool.js";
+import { type CallLimits, callTool } from "./call-tool.ts";
+import { AgentChanges } from "./changes/agent-changes.ts";
+import { changingTools } from "./tools/changing-tools.ts";
+import { planTool } from "./tools/plan-tool.ts";
+import { READING_TOOLS } from "./tools/reading-tools.ts";
+import type { ToolSession } from "./tools/tool.ts";
 
 export interface McpOptions extends CallLimits {
   readonly allowChanges: boolean;

@@ -21,7 +21,7 @@ import {
   attach,
   startStorageDriver,
   type StorageDriver,
-} from "../src/agent/storage/csi/testing/storage-driver.js";
+} from "../src/agent/storage/csi/testing/storage-driver.ts";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

@@ -12,8 +12,8 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import {
   type DeviceDriver,
   startDeviceDriver,
-} from "../src/agent/devices/testing/device-driver.js";
-import { startDevicePlugin } from "../src/agent/devices/testing/device-plugin.js";
+} from "../src/agent/devices/testing/device-driver.ts";
+import { startDevicePlugin } from "../src/agent/devices/testing/device-plugin.ts";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

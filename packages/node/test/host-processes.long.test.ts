@@ -12,7 +12,7 @@ import {
   statusOf,
 } from "@sagong/fixtures/agent-cluster";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { mayMount } from "../src/agent/runtime/mounts.js";
+import { mayMount } from "../src/agent/runtime/mounts.ts";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

@@ -10,10 +10,10 @@ import {
   statusOf,
 } from "@sagong/fixtures/agent-cluster";
 import { expect, it, onTestFinished } from "vitest";
-import { startAuthenticatedRegistry } from "../src/agent/runtime/cri/testing/guarded-registry.js";
-import { missingForImages } from "../src/agent/runtime/oci/testing/shell-image.js";
-import { openNodeRuntime } from "../src/agent/runtime/open-runtime.js";
-import { openProcessRuntime } from "../src/agent/runtime/process/process-runtime.js";
+import { startAuthenticatedRegistry } from "../src/agent/runtime/cri/testing/guarded-registry.ts";
+import { missingForImages } from "../src/agent/runtime/oci/testing/shell-image.ts";
+import { openNodeRuntime } from "../src/agent/runtime/open-runtime.ts";
+import { openProcessRuntime } from "../src/agent/runtime/process/process-runtime.ts";
 
 const USER = { username: "ann", password: "secret" };
 const lacks = missingForImages(process.env);

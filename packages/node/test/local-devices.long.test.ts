@@ -26,7 +26,7 @@ import {
   statusOf,
 } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { mayMount, unmountBelow } from "../src/agent/runtime/mounts.js";
+import { mayMount, unmountBelow } from "../src/agent/runtime/mounts.ts";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

@@ -5,7 +5,7 @@ import {
   PROCESS_TEST_TIMEOUT_MS,
 } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import type { Signals } from "../src/agent/stats/signals.js";
+import type { Signals } from "../src/agent/stats/signals.ts";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

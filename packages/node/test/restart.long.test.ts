@@ -17,7 +17,7 @@ import {
   statusOf,
 } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { endOrphanedPods } from "../src/agent/pods/end-orphaned-pods.js";
+import { endOrphanedPods } from "../src/agent/pods/end-orphaned-pods.ts";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

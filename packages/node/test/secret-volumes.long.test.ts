@@ -19,7 +19,7 @@ import {
   statusOf,
 } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { mayMount } from "../src/agent/runtime/mounts.js";
+import { mayMount } from "../src/agent/runtime/mounts.ts";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

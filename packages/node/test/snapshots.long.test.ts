@@ -26,7 +26,7 @@ import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import {
   startStorageDriver,
   type StorageDriver,
-} from "../src/agent/storage/csi/testing/storage-driver.js";
+} from "../src/agent/storage/csi/testing/storage-driver.ts";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

@@ -7,7 +7,7 @@ import {
 } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
-import { canOverrideFiles } from "../src/agent/runtime/process/view/own-files.js";
+import { canOverrideFiles } from "../src/agent/runtime/process/view/own-files.ts";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

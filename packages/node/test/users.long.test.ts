@@ -21,7 +21,7 @@ import {
   statusOf,
 } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { PODS_GROUP } from "../src/agent/folder-access.js";
+import { PODS_GROUP } from "../src/agent/folder-access.ts";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

@@ -13,9 +13,9 @@ import {
   statusOf,
 } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { isMounted, mayMount } from "../src/agent/runtime/mounts.js";
-import { buildImage } from "../src/images/archive/build-image.js";
-import { ImageStore } from "../src/images/store/image-store.js";
+import { isMounted, mayMount } from "../src/agent/runtime/mounts.ts";
+import { buildImage } from "../src/images/archive/build-image.ts";
+import { ImageStore } from "../src/images/store/image-store.ts";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

@@ -1,11 +1,11 @@
 import type { KubeObject } from "@sagong/api";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
-import type { ControllerOptions, Controller, ToolsWithList } from "./controller/controller.js";
-import { labelSelection } from "./controller/label-selection.js";
-import { resourceOf } from "./controller/owned-kinds.js";
-import { watchesOf } from "./controller/watch.js";
-import type { Kind } from "./kind/kind.js";
-import { runControllers } from "./run/run-controllers.js";
+import type { ControllerOptions, Controller, ToolsWithList } from "./controller/controller.ts";
+import { labelSelection } from "./controller/label-selection.ts";
+import { resourceOf } from "./controller/owned-kinds.ts";
+import { watchesOf } from "./controller/watch.ts";
+import type { Kind } from "./kind/kind.ts";
+import { runControllers } from "./run/run-controllers.ts";
 
 /**
  * Defines a controller for the objects of a kind. Throws `TypeError` if `owns`, `reads` or `watches`

@@ -6,10 +6,10 @@ export {
   type Kind,
   type KindOptions,
   type StatusOf,
-} from "./kind/kind.js";
-export type { Conversion, OlderVersion } from "./kind/older-versions.js";
-export type { Field, FieldSchema, ObjectOf, Rule, Shape } from "./kind/shape.js";
-export type { StandardSchema } from "./kind/standard-schema.js";
+} from "./kind/kind.ts";
+export type { Conversion, OlderVersion } from "./kind/older-versions.ts";
+export type { Field, FieldSchema, ObjectOf, Rule, Shape } from "./kind/shape.ts";
+export type { StandardSchema } from "./kind/standard-schema.ts";
 export type {
   Controller,
   ControllerOptions,
@@ -21,15 +21,15 @@ export type {
   Tools,
   ToolsWithList,
   ValidatedChange,
-} from "./controller/controller.js";
-export { controller } from "./define-controller.js";
-export type { KnownKind, KnownKinds, OtherKind } from "./controller/owned-kinds.js";
-export type { Wanted } from "./controller/owned-objects.js";
+} from "./controller/controller.ts";
+export { controller } from "./define-controller.ts";
+export type { KnownKind, KnownKinds, OtherKind } from "./controller/owned-kinds.ts";
+export type { Wanted } from "./controller/owned-objects.ts";
 export {
   type ObjectName,
   type ObjectOfKind,
   watch,
   type Watch,
   type WatchOptions,
-} from "./controller/watch.js";
-export { runControllers } from "./run/run-controllers.js";
+} from "./controller/watch.ts";
+export { runControllers } from "./run/run-controllers.ts";

@@ -13,8 +13,8 @@ import {
   advanceUntilSettled,
 } from "@sagong/insight/fork";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { controller, type Instance, kind } from "./index.js";
-import { type RunningControllers, startControllers } from "./run/start-controllers.js";
+import { controller, type Instance, kind } from "./index.ts";
+import { type RunningControllers, startControllers } from "./run/start-controllers.ts";
 
 const Site = kind({
   group: "example.com",

@@ -3,7 +3,7 @@ import { createServer } from "node:net";
 import { VirtualClock } from "@sagong/base";
 import { freePort } from "@sagong/base/testing";
 import { expect, it, vi } from "vitest";
-import { awaitListener } from "./await-listener.js";
+import { awaitListener } from "./await-listener.ts";
 
 const { signal } = new AbortController();
 

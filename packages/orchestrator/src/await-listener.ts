@@ -4,7 +4,7 @@
  */
 import { connect } from "node:net";
 import { type Clock, delay, hasCode } from "@sagong/base";
-import type { WaitDependencies } from "./step-dependencies.js";
+import type { WaitDependencies } from "./step-dependencies.ts";
 
 const RETRY_MS = 50;
 /** Timeout of a connection. A pod on this machine accepts or refuses a connection at once. */

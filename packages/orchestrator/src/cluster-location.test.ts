@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { claimLocation, type ClusterSettings } from "./cluster-location.js";
+import { claimLocation, type ClusterSettings } from "./cluster-location.ts";
 
 it("claimLocation() refuses images on the machine's network without the setting", async () => {
   await expect(claimLocation({ containers: "images" }, {})).rejects.toThrow('network: "host"');

@@ -7,10 +7,10 @@ import { IS_WINDOWS } from "@sagong/base/real";
 import type { SimulatedNodeSettings } from "@sagong/controllers/simulated-nodes";
 import { HOST_PROCESS_POLICIES, type RequestedRuntime } from "@sagong/node/runtime";
 import type { Controller } from "@sagong/operator";
-import { type OptionNames, unknownOptionMessage } from "./known-options.js";
-import { chooseNodes, PODS_NEED_WSL } from "./layout/choose-nodes.js";
-import { claimDataDir } from "./layout/claim-data-dir.js";
-import { claimPodRange } from "./layout/claim-pod-range.js";
+import { type OptionNames, unknownOptionMessage } from "./known-options.ts";
+import { chooseNodes, PODS_NEED_WSL } from "./layout/choose-nodes.ts";
+import { claimDataDir } from "./layout/claim-data-dir.ts";
+import { claimPodRange } from "./layout/claim-pod-range.ts";
 import {
   isNetworkChosen,
   readRecord,
@@ -18,16 +18,16 @@ import {
   recordedNetwork,
   recordedSimulatedNodes,
   readNodeCount,
-} from "./layout/cluster-record.js";
-import { writeEnvironmentFile } from "./layout/environment-file.js";
-import { type KeptFlags, readKeptFlags, writeKeptFlags } from "./layout/kept-flags.js";
-import { type ClusterLayout, clusterLayout, temporaryLayout } from "./layout/layout.js";
-import { hasRun } from "./layout/lost-members.js";
-import type { NetworkRecord } from "./layout/network.js";
-import { checkComponentOptions } from "./layout/check-component-options.js";
-import { checkClusterOptions, ClusterError } from "./layout/options.js";
-import { missingForImages } from "./run/node-namespaces.js";
-import { openSelfCleaningFolder } from "./testing/guarded-folder.js";
+} from "./layout/cluster-record.ts";
+import { writeEnvironmentFile } from "./layout/environment-file.ts";
+import { type KeptFlags, readKeptFlags, writeKeptFlags } from "./layout/kept-flags.ts";
+import { type ClusterLayout, clusterLayout, temporaryLayout } from "./layout/layout.ts";
+import { hasRun } from "./layout/lost-members.ts";
+import type { NetworkRecord } from "./layout/network.ts";
+import { checkComponentOptions } from "./layout/check-component-options.ts";
+import { checkClusterOptions, ClusterError } from "./layout/options.ts";
+import { missingForImages } from "./run/node-namespaces.ts";
+import { openSelfCleaningFolder } from "./testing/guarded-folder.ts";
 
 /** Options of `startCluster()`. */
 export interface ClusterSettings {

@@ -37,8 +37,8 @@ import {
   waitUntilReady,
 } from "@sagong/client/objects";
 import { queryText, resourcePath, type RestConnection } from "@sagong/client/rest";
-import { awaitListener } from "./await-listener.js";
-import { podAddress, serviceAddress } from "./object-address.js";
+import { awaitListener } from "./await-listener.ts";
+import { podAddress, serviceAddress } from "./object-address.ts";
 import {
   type ApplyOptions,
   type HistoryOptions,
@@ -51,7 +51,7 @@ import {
   type UndoOptions,
   type UndoSinceOptions,
   type UrlOptions,
-} from "./object-options.js";
+} from "./object-options.ts";
 
 /**
  * Deprecation warning to suppress. `url()` and `ready()` deliberately read a service's Endpoints,

@@ -9,38 +9,38 @@ import { backgroundClock, realClock } from "@sagong/base/real";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { createEtcdClient } from "@sagong/kv/client";
 import type { Controller, Duration } from "@sagong/operator";
-import type { ClusterClient } from "./client/objects/cluster-client.js";
-import { connectCluster } from "./client/objects/connect-cluster.js";
-import { connectStore } from "./client/store/connect-store.js";
-import type { StoreClient } from "./client/store/store-client.js";
+import type { ClusterClient } from "./client/objects/cluster-client.ts";
+import { connectCluster } from "./client/objects/connect-cluster.ts";
+import { connectStore } from "./client/store/connect-store.ts";
+import type { StoreClient } from "./client/store/store-client.ts";
 import {
   claimLocation,
   type ClusterLocation,
   type ClusterSettings,
   withSettingNames,
-} from "./cluster-location.js";
-import type { InstalledControllers } from "./installed-controllers.js";
-import { explainDiskError } from "./layout/disk-error.js";
-import { ClusterError } from "./layout/options.js";
+} from "./cluster-location.ts";
+import type { InstalledControllers } from "./installed-controllers.ts";
+import { explainDiskError } from "./layout/disk-error.ts";
+import { ClusterError } from "./layout/options.ts";
 import {
   type ApplyOptions,
   type LogOptions,
   type ManifestSource,
   type ReadyOptions,
   type UrlOptions,
-} from "./object-options.js";
-import type { OpenConsole } from "./open-console.js";
-import type { ClusterSnapshot } from "./reset/cluster-snapshot.js";
-import { Snapshots } from "./reset/snapshots.js";
-import type { ProgressReporter } from "./run/progress.js";
-import { type InProcessRun, runSingle } from "./run/run-in-process.js";
-import { createParentAliveCheck, isRunnerChild, ParentWatch } from "./testing/parent-watch.js";
-import { type StopReminder, stopReminder } from "./testing/stop-reminder.js";
+} from "./object-options.ts";
+import type { OpenConsole } from "./open-console.ts";
+import type { ClusterSnapshot } from "./reset/cluster-snapshot.ts";
+import { Snapshots } from "./reset/snapshots.ts";
+import type { ProgressReporter } from "./run/progress.ts";
+import { type InProcessRun, runSingle } from "./run/run-in-process.ts";
+import { createParentAliveCheck, isRunnerChild, ParentWatch } from "./testing/parent-watch.ts";
+import { type StopReminder, stopReminder } from "./testing/stop-reminder.ts";
 import {
   runnerTimes,
   type WarningSchedule,
   warnBeforeTimeout,
-} from "./testing/warn-before-timeout.js";
+} from "./testing/warn-before-timeout.ts";
 
 /** A running cluster, with the operations that programs and tests need. */
 export interface Cluster {
@@ -117,7 +117,7 @@ export async function openCluster(settings: ClusterSettings, env: Environment): 
     const progress: ProgressReporter = { step: (_what, work) => work(), say: warn };
     // A folder of `sagong start` may have pod networks.
     const isExposed = layout.podIps !== undefined && process.getuid?.() === 0;
-    const firewall = isExposed ? await import("./machine/cluster-firewall.js") : undefined;
+    const firewall = isExposed ? await import("./machine/cluster-firewall.ts") : undefined;
     const running = await runSingle(layout, {
       clock,
       progress,
@@ -250,7 +250,7 @@ class OpenCluster implements Cluster {
 
   async install(controllers: readonly Controller[]): Promise<void> {
     try {
-      const { InstalledControllers: Installed } = await import("./installed-controllers.js"); // Few clusters have any.
+      const { InstalledControllers: Installed } = await import("./installed-controllers.ts"); // Few clusters have any.
       const { clock } = this.#start;
       this.#controllers = await Installed.start(controllers, this, { clock, warn });
     } catch (error) {
@@ -297,7 +297,7 @@ class OpenCluster implements Cluster {
   }
 
   async #openConsole(): Promise<OpenConsole> {
-    const { openConsole } = await import("./open-console.js"); // Few programs use it.
+    const { openConsole } = await import("./open-console.ts"); // Few programs use it.
     return openConsole(this.#location.layout, this.etcdEndpoints, {
       clock: this.#start.clock,
       warn,

@@ -21,8 +21,8 @@ import {
   serveWebhooks,
   startControllers,
 } from "@sagong/operator/parts";
-import type { Cluster } from "./cluster.js";
-import { ClusterError } from "./layout/options.js";
+import type { Cluster } from "./cluster.ts";
+import { ClusterError } from "./layout/options.ts";
 
 /** Pods that run from images need some time to start. */
 const SETTLE_LIMIT_MS = 30_000;

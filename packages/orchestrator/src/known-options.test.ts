@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { connectCluster, connectStore } from "./client/index.js";
-import { startCluster, startStore } from "./index.js";
-import { checkOptions, unknownOptionMessage } from "./known-options.js";
-import { startCluster as startTestCluster } from "./testing/index.js";
+import { connectCluster, connectStore } from "./client/index.ts";
+import { startCluster, startStore } from "./index.ts";
+import { checkOptions, unknownOptionMessage } from "./known-options.ts";
+import { startCluster as startTestCluster } from "./testing/index.ts";
 
 /**
  * Hides an object's fields from the compiler, so that a test can pass options like an untyped

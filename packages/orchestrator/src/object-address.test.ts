@@ -1,6 +1,6 @@
 import type { Endpoints, Pod, Service } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { podAddress, serviceAddress } from "./object-address.js";
+import { podAddress, serviceAddress } from "./object-address.ts";
 
 const metadata = { name: "web", namespace: "default" };
 

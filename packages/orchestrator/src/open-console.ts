@@ -5,8 +5,8 @@ import { ApiCalls, discover } from "@sagong/client/objects";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { loadKubeconfig, RestConnection } from "@sagong/client/rest";
 import { startConsole, type StoreChoice } from "@sagong/console";
-import type { ClusterLayout } from "./layout/layout.js";
-import { storeAdminCertificates } from "./layout/store-administrator.js";
+import type { ClusterLayout } from "./layout/layout.ts";
+import { storeAdminCertificates } from "./layout/store-administrator.ts";
 
 export interface OpenConsole {
   /** Returns a new URL. The URL can sign in one browser, and expires after ten minutes. */

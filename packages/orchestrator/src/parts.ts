@@ -1,27 +1,27 @@
 /** Parts of a cluster, for the command line. Not a public API. */
-export { waitUntil } from "./machine/control-plane-admin.js";
-export { readBackupFlags } from "./backup/backup-archive.js";
+export { waitUntil } from "./machine/control-plane-admin.ts";
+export { readBackupFlags } from "./backup/backup-archive.ts";
 export {
   ADMISSION_COMMAND,
   FIREWALL_ALLOW,
   parseAllowedRanges,
-} from "./firewall/allowed-ranges.js";
-export { Firewall, removeFirewall } from "./firewall/firewall.js";
-export { updateProtection } from "./firewall/protection.js";
-export { type KeptFlags, readKeptFlags, writeKeptFlags } from "./layout/kept-flags.js";
-export { hostOfUrl } from "./layout/machine-layout.js";
-export { replaceMemberData } from "./backup/replace-member-data.js";
-export { saveBackup } from "./backup/save-backup.js";
-export type { BackupSchedule } from "./layout/backup-schedule.js";
+} from "./firewall/allowed-ranges.ts";
+export { Firewall, removeFirewall } from "./firewall/firewall.ts";
+export { updateProtection } from "./firewall/protection.ts";
+export { type KeptFlags, readKeptFlags, writeKeptFlags } from "./layout/kept-flags.ts";
+export { hostOfUrl } from "./layout/machine-layout.ts";
+export { replaceMemberData } from "./backup/replace-member-data.ts";
+export { saveBackup } from "./backup/save-backup.ts";
+export type { BackupSchedule } from "./layout/backup-schedule.ts";
 export {
   findTakenPorts,
   freePortOffset,
   ingressPortWarnings,
   isPortFree,
-} from "./layout/check-ports.js";
-export { claimAddresses } from "./layout/claim-addresses.js";
-export { claimDataDir } from "./layout/claim-data-dir.js";
-export { claimPodRange } from "./layout/claim-pod-range.js";
+} from "./layout/check-ports.ts";
+export { claimAddresses } from "./layout/claim-addresses.ts";
+export { claimDataDir } from "./layout/claim-data-dir.ts";
+export { claimPodRange } from "./layout/claim-pod-range.ts";
 export {
   isNetworkChosen,
   readMachineRecord,
@@ -30,8 +30,8 @@ export {
   readNodeCount,
   recordedMembers,
   recordedNetwork,
-} from "./layout/cluster-record.js";
-export { componentsOf, POD_SHUTDOWN_MS } from "./layout/component-commands.js";
+} from "./layout/cluster-record.ts";
+export { componentsOf, POD_SHUTDOWN_MS } from "./layout/component-commands.ts";
 export {
   clusterProcess,
   findStoppingProcess,
@@ -40,23 +40,23 @@ export {
   markReady,
   markStopping,
   waitForRelease,
-} from "./layout/data-dir-lock.js";
-export { explainDiskError } from "./layout/disk-error.js";
+} from "./layout/data-dir-lock.ts";
+export { explainDiskError } from "./layout/disk-error.ts";
 export {
   lastPortOffset,
   readEnvironmentFile,
   SCHEDULER_CONFIG,
   writeEnvironmentFile,
-} from "./layout/environment-file.js";
-export { addressOnMachine, type ClusterLayout, clusterLayout, HOST } from "./layout/layout.js";
-export { hasRun } from "./layout/lost-members.js";
+} from "./layout/environment-file.ts";
+export { addressOnMachine, type ClusterLayout, clusterLayout, HOST } from "./layout/layout.ts";
+export { hasRun } from "./layout/lost-members.ts";
 export {
   defaultAddress,
   findUnroutedRanges,
   isAssigned,
   machineAddress,
-} from "./layout/machine-address.js";
-export type { MachineSettings } from "./layout/machine-record.js";
+} from "./layout/machine-address.ts";
+export type { MachineSettings } from "./layout/machine-record.ts";
 export {
   hostNetwork,
   NETWORK_KINDS,
@@ -64,9 +64,9 @@ export {
   OWN_ADDRESS,
   podNetwork,
   podsReachServices,
-} from "./layout/network.js";
-export { checkComponentOptions } from "./layout/check-component-options.js";
-export { networkOfStore } from "./layout/network-of-store.js";
+} from "./layout/network.ts";
+export { checkComponentOptions } from "./layout/check-component-options.ts";
+export { networkOfStore } from "./layout/network-of-store.ts";
 export {
   checkClusterOptions,
   ClusterError,
@@ -74,58 +74,58 @@ export {
   PORT_OFFSET_MAX,
   PROXY_MODES,
   type Protection,
-} from "./layout/options.js";
-export { chooseNodes, PODS_NEED_WSL } from "./layout/choose-nodes.js";
+} from "./layout/options.ts";
+export { chooseNodes, PODS_NEED_WSL } from "./layout/choose-nodes.ts";
 export {
   claimDevFolder,
   emptyDevFolder,
   listOwnEntries,
   recordUserFiles,
   removeOwnFiles,
-} from "./layout/own-files.js";
-export { privilegedPortCommand, substitutePort } from "./layout/privileged-ports.js";
-export { applyPublicPorts } from "./layout/public-ports.js";
-export { removeDataDir } from "./layout/remove-data-dir.js";
-export { removeFolder } from "./layout/remove-folder.js";
-export { withStartTurn } from "./layout/start-turn.js";
-export { awaitAddressChange } from "./machine/address-watch.js";
-export { type ControlPlaneAdmin, openControlPlaneAdmin } from "./machine/control-plane-admin.js";
-export { joinCommands } from "./machine/join-commands.js";
-export { CONTROL_PLANE_LABEL } from "./machine/machine-messages.js";
-export { MachineRemovedError, MachineTasks } from "./machine/machine-tasks.js";
+} from "./layout/own-files.ts";
+export { privilegedPortCommand, substitutePort } from "./layout/privileged-ports.ts";
+export { applyPublicPorts } from "./layout/public-ports.ts";
+export { removeDataDir } from "./layout/remove-data-dir.ts";
+export { removeFolder } from "./layout/remove-folder.ts";
+export { withStartTurn } from "./layout/start-turn.ts";
+export { awaitAddressChange } from "./machine/address-watch.ts";
+export { type ControlPlaneAdmin, openControlPlaneAdmin } from "./machine/control-plane-admin.ts";
+export { joinCommands } from "./machine/join-commands.ts";
+export { CONTROL_PLANE_LABEL } from "./machine/machine-messages.ts";
+export { MachineRemovedError, MachineTasks } from "./machine/machine-tasks.ts";
 export {
   type FirstMachineOptions,
   joinMachine,
   type OpenedMachine,
   openMachine,
   saveApiServerArgs,
-} from "./machine/open-machine.js";
-export { startClusterFirewall } from "./machine/cluster-firewall.js";
-export { addClusterAddress, removeClusterAddress } from "./machine/own-address.js";
-export { removeMachine } from "./machine/remove-machine.js";
-export { restoreMachine } from "./machine/restore-machine.js";
-export { runMachine } from "./machine/run-machine.js";
-export { upgradeMachines } from "./machine/upgrade-machines.js";
-export { ALLOCATOR_SETTINGS } from "./run/allocator-settings.js";
-export { stopCluster, waitForClusterReady } from "./run/cluster-process.js";
-export { type CommandContext, commandContext } from "./run/command-context.js";
-export { DiskWatch } from "./run/disk-watch.js";
-export { SpaceAlarm } from "./run/space-alarm.js";
-export { missingForImages, requireImages } from "./run/node-namespaces.js";
-export { checkLimits } from "./run/check-limits.js";
-export { describeMissingFeatures } from "./run/missing-features.js";
-export { chooseNetwork, needsUserNamespace } from "./run/pod-networks.js";
-export { Progress } from "./run/progress.js";
-export { forwardDatagrams, type Relay } from "./run/rootless/relay.js";
-export { MACHINE_SOCKETS } from "./run/rootless/sockets.js";
-export { runProcesses } from "./run/run-processes.js";
-export type { ClusterDependencies, RunningCluster } from "./run/running-cluster.js";
-export { type ClusterFlags, ignoredFlagsWarning } from "./run/running-flags.js";
+} from "./machine/open-machine.ts";
+export { startClusterFirewall } from "./machine/cluster-firewall.ts";
+export { addClusterAddress, removeClusterAddress } from "./machine/own-address.ts";
+export { removeMachine } from "./machine/remove-machine.ts";
+export { restoreMachine } from "./machine/restore-machine.ts";
+export { runMachine } from "./machine/run-machine.ts";
+export { upgradeMachines } from "./machine/upgrade-machines.ts";
+export { ALLOCATOR_SETTINGS } from "./run/allocator-settings.ts";
+export { stopCluster, waitForClusterReady } from "./run/cluster-process.ts";
+export { type CommandContext, commandContext } from "./run/command-context.ts";
+export { DiskWatch } from "./run/disk-watch.ts";
+export { SpaceAlarm } from "./run/space-alarm.ts";
+export { missingForImages, requireImages } from "./run/node-namespaces.ts";
+export { checkLimits } from "./run/check-limits.ts";
+export { describeMissingFeatures } from "./run/missing-features.ts";
+export { chooseNetwork, needsUserNamespace } from "./run/pod-networks.ts";
+export { Progress } from "./run/progress.ts";
+export { forwardDatagrams, type Relay } from "./run/rootless/relay.ts";
+export { MACHINE_SOCKETS } from "./run/rootless/sockets.ts";
+export { runProcesses } from "./run/run-processes.ts";
+export type { ClusterDependencies, RunningCluster } from "./run/running-cluster.ts";
+export { type ClusterFlags, ignoredFlagsWarning } from "./run/running-flags.ts";
 export {
   type BackgroundCluster,
   isRunning,
   runInBackground,
   startDetached,
   waitForExistingCluster,
-} from "./run/start-detached.js";
-export type { StepDependencies, WaitDependencies } from "./step-dependencies.js";
+} from "./run/start-detached.ts";
+export type { StepDependencies, WaitDependencies } from "./step-dependencies.ts";

@@ -1,6 +1,6 @@
 import { callerGlobal } from "@sagong/base/real";
-import type { Cluster } from "./cluster.js";
-import type { ClusterSettings } from "./cluster-location.js";
+import type { Cluster } from "./cluster.ts";
+import type { ClusterSettings } from "./cluster-location.ts";
 
 /**
  * Starts a whole cluster in this process, with persistent data. The default folder is `./.sagong`,
@@ -8,6 +8,6 @@ import type { ClusterSettings } from "./cluster-location.js";
  * each resume a cluster that the other created.
  */
 export async function startCluster(settings: ClusterSettings = {}): Promise<Cluster> {
-  const { openCluster } = await import("./cluster.js"); // Not needed for a store alone.
+  const { openCluster } = await import("./cluster.ts"); // Not needed for a store alone.
   return openCluster({ dataDir: ".sagong", ...settings }, callerGlobal().process.env);
 }

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { LogRecord } from "@sagong/base";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { connectStore } from "./client/index.js";
-import { startStore } from "./store.js";
+import { connectStore } from "./client/index.ts";
+import { startStore } from "./store.ts";
 
 let folder: string;
 

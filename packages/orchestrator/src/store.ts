@@ -13,10 +13,10 @@ import {
   type StoreConfig,
 } from "@sagong/kv";
 import { createEtcdClient } from "@sagong/kv/client";
-import { createStoreClient } from "./client/store/create-store-client.js";
-import type { StoreClient } from "./client/store/store-client.js";
-import { type OptionNames, unknownOptionMessage } from "./known-options.js";
-import { type StopReminder, stopReminder } from "./testing/stop-reminder.js";
+import { createStoreClient } from "./client/store/create-store-client.ts";
+import type { StoreClient } from "./client/store/store-client.ts";
+import { type OptionNames, unknownOptionMessage } from "./known-options.ts";
+import { type StopReminder, stopReminder } from "./testing/stop-reminder.ts";
 
 /** Options of `startStore()`. */
 export interface StoreSettings {

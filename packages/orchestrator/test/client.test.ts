@@ -5,8 +5,8 @@ import {
   type ClusterClient,
   connectCluster,
   type KubeObject,
-} from "../src/client/index.js";
-import { type Cluster, startCluster } from "../src/testing/index.js";
+} from "../src/client/index.ts";
+import { type Cluster, startCluster } from "../src/testing/index.ts";
 
 const LIMIT = { timeout: 20_000 };
 let cluster: Cluster;

@@ -7,8 +7,8 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { startCluster as startKept } from "../src/index.js";
-import { type Cluster, startCluster } from "../src/testing/index.js";
+import { startCluster as startKept } from "../src/index.ts";
+import { type Cluster, startCluster } from "../src/testing/index.ts";
 
 /** Long timeout, so that tests also pass on a busy machine. */
 const PATIENT = { timeoutMs: 25_000 };

@@ -4,7 +4,7 @@
  */
 import { controller, kind } from "@sagong/operator";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { type Cluster, startCluster } from "../src/testing/index.js";
+import { type Cluster, startCluster } from "../src/testing/index.ts";
 
 const Site = kind({
   group: "example.com",

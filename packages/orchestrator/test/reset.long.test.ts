@@ -8,8 +8,8 @@ import { realClock } from "@sagong/base/real";
 import { connectWithKubeconfig, type ObjectClient } from "@sagong/client";
 import { controller, kind } from "@sagong/operator";
 import { expect, it, onTestFinished } from "vitest";
-import { startCluster as startKept } from "../src/index.js";
-import { type ClusterSettings, startCluster } from "../src/testing/index.js";
+import { startCluster as startKept } from "../src/index.ts";
+import { type ClusterSettings, startCluster } from "../src/testing/index.ts";
 
 const SEED = Number(process.env["TEST_SEED"] ?? 1);
 const ROUNDS = Number(process.env["RESET_ROUNDS"] ?? 15);

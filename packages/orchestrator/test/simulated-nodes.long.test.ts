@@ -6,7 +6,7 @@ import type { KubeObject } from "@sagong/api";
 import { SIMULATED } from "@sagong/api/extensions";
 import { isReady } from "@sagong/api/types";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { type Cluster, type ClusterSettings, startCluster } from "../src/testing/index.js";
+import { type Cluster, type ClusterSettings, startCluster } from "../src/testing/index.ts";
 
 const PATIENT = { timeoutMs: 20_000 };
 const containers = [{ name: "main", image: "a" }];

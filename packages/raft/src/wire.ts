@@ -1,5 +1,5 @@
 /** The messages between members, for code that carries or inspects them: simulated networks and traces. */
-export { describeEntry, describeMessage } from "./core/describe.js";
-export type { Message } from "./core/message.js";
-export { PeerService } from "./gen/raft.js";
-export { decodeMessages } from "./transport/message-codec.js";
+export { describeEntry, describeMessage } from "./core/describe.ts";
+export type { Message } from "./core/message.ts";
+export { PeerService } from "./gen/raft.ts";
+export { decodeMessages } from "./transport/message-codec.ts";

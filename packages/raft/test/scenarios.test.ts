@@ -6,8 +6,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { readRules } from "./support/rules.js";
-import { readScenario, rerun } from "./support/scenario-file.js";
+import { readRules } from "./support/rules.ts";
+import { readScenario, rerun } from "./support/scenario-file.ts";
 
 const folder = fileURLToPath(new URL("scenarios/", import.meta.url));
 const root = fileURLToPath(new URL("../../../", import.meta.url));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { simulate } from "../src/testing/simulation.js";
+import { simulate } from "../src/testing/simulation.ts";
 
 const SEEDS = 300;
 

@@ -1,42 +1,42 @@
 // Requests and answers of clients
-export type { History, KvRequest, Operation, Violation } from "./history/history.js";
-export { callStore } from "./history/call-store.js";
-export { eventRevision } from "./history/recording.js";
+export type { History, KvRequest, Operation, Violation } from "./history/history.ts";
+export { callStore } from "./history/call-store.ts";
+export { eventRevision } from "./history/recording.ts";
 // Checkers
-export { checkHistory } from "./check/check-history.js";
-export type { FinalState } from "./check/check-context.js";
-export { leaseBounds, type LeaseBounds } from "./check/lease-bounds.js";
-export { checkHashes, type MemberHash } from "./check/compare-members.js";
-export { sequenceOf } from "./check/store-sequence.js";
-export { checkNoFailures } from "./check/no-failures.js";
+export { checkHistory } from "./check/check-history.ts";
+export type { FinalState } from "./check/check-context.ts";
+export { leaseBounds, type LeaseBounds } from "./check/lease-bounds.ts";
+export { checkHashes, type MemberHash } from "./check/compare-members.ts";
+export { sequenceOf } from "./check/store-sequence.ts";
+export { checkNoFailures } from "./check/no-failures.ts";
 // Traces, and the simulated world
-export type { TraceEvent, TraceRole } from "./trace/trace.js";
-export { writeMs } from "./simulation/condition-delays.js";
-export { simulate } from "./simulation/simulate.js";
-export { runSimulate } from "./simulation/run-simulate.js";
+export type { TraceEvent, TraceRole } from "./trace/trace.ts";
+export { writeMs } from "./simulation/condition-delays.ts";
+export { simulate } from "./simulation/simulate.ts";
+export { runSimulate } from "./simulation/run-simulate.ts";
 // Load generators and faults
-export { TRAFFIC_PROFILES, type TrafficProfile } from "./traffic/traffic-profile.js";
-export { type Conditions, describeConditions, drawConditions } from "./traffic/conditions.js";
-export { createTraffic } from "./traffic/simulated-traffic.js";
-export { Traffic, type TrafficSurges } from "./traffic/traffic.js";
-export type { FaultGroup } from "./faults/fault.js";
+export { TRAFFIC_PROFILES, type TrafficProfile } from "./traffic/traffic-profile.ts";
+export { type Conditions, describeConditions, drawConditions } from "./traffic/conditions.ts";
+export { createTraffic } from "./traffic/simulated-traffic.ts";
+export { Traffic, type TrafficSurges } from "./traffic/traffic.ts";
+export type { FaultGroup } from "./faults/fault.ts";
 // Reports
-export type { RecordedRun } from "./report/recorded-run.js";
-export { renderHtml } from "./report/html.js";
-export { renderTable } from "./report/table.js";
+export type { RecordedRun } from "./report/recorded-run.ts";
+export { renderHtml } from "./report/html.ts";
+export { renderTable } from "./report/table.ts";
 // Reports for etcd's validator
-export { CommittedLog } from "./etcd-report/committed-log.js";
-export { toEtcdOperations, toEtcdWatch } from "./etcd-report/etcd-history.js";
-export { ETCD_MODEL } from "./etcd-report/etcd-model.js";
-export { encodeEtcdWal } from "./etcd-report/etcd-wal.js";
+export { CommittedLog } from "./etcd-report/committed-log.ts";
+export { toEtcdOperations, toEtcdWatch } from "./etcd-report/etcd-history.ts";
+export { ETCD_MODEL } from "./etcd-report/etcd-model.ts";
+export { encodeEtcdWal } from "./etcd-report/etcd-wal.ts";
 // The control plane in virtual time
-export { WORKLOADS } from "./rollout/workloads/all-workloads.js";
-export { simulateRollout } from "./rollout/simulate-rollout.js";
+export { WORKLOADS } from "./rollout/workloads/all-workloads.ts";
+export { simulateRollout } from "./rollout/simulate-rollout.ts";
 export {
   renderRolloutFailure,
   type RolloutOutcome,
   type RolloutRun,
   RolloutTotals,
   runRolloutSeeds,
-} from "./rollout/run-rollout-seeds.js";
-export { openRolloutBench } from "./rollout/rollout-bench.js";
+} from "./rollout/run-rollout-seeds.ts";
+export { openRolloutBench } from "./rollout/rollout-bench.ts";

@@ -8,7 +8,7 @@ import {
   RangeRequest,
 } from "@sagong/kv/testing";
 import { expect, it, vi } from "vitest";
-import { type ElectedCluster, startElectedCluster } from "./support/elected-cluster.js";
+import { type ElectedCluster, startElectedCluster } from "./support/elected-cluster.ts";
 
 const { put, range } = KvService.methods;
 const key = encodeUtf8("key");

@@ -5,7 +5,7 @@
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { KvService, PutRequest, RangeRequest } from "@sagong/kv/testing";
 import { describe, expect, it } from "vitest";
-import { startElectedCluster } from "./support/elected-cluster.js";
+import { startElectedCluster } from "./support/elected-cluster.ts";
 
 /** Fewer entries than this are ever in flight to a follower. */
 const LATE_ENTRIES = 4;

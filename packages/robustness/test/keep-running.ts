@@ -2,7 +2,7 @@
  * Runs a simulated world in the background, for tests that wait for results and do not drive the
  * world themselves.
  */
-import type { SimulatedWorld } from "../src/world/simulated-world.js";
+import type { SimulatedWorld } from "../src/world/simulated-world.ts";
 
 /** The simulated milliseconds of one step. */
 const STEP_MS = 5;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { simulate } from "../src/simulation/simulate.js";
+import { simulate } from "../src/simulation/simulate.ts";
 
 describe("simulate()", () => {
   it("produces the same run regardless of how many events are recorded", async () => {

@@ -7,7 +7,7 @@ import {
   TxnRequest,
 } from "@sagong/kv/testing";
 import { expect, it } from "vitest";
-import { startElectedCluster } from "./support/elected-cluster.js";
+import { startElectedCluster } from "./support/elected-cluster.ts";
 
 const { deleteRange, txn } = KvService.methods;
 const { leaseGrant, leaseKeepAlive, leaseRevoke } = LeaseService.methods;

@@ -5,8 +5,8 @@
  */
 import { LeaseGrantRequest, LeaseService } from "@sagong/kv/testing";
 import { describe, expect, it } from "vitest";
-import { Cluster } from "../src/member/cluster.js";
-import { SimulatedWorld } from "../src/world/simulated-world.js";
+import { Cluster } from "../src/member/cluster.ts";
+import { SimulatedWorld } from "../src/world/simulated-world.ts";
 
 const ELECTION_TIMEOUTS_MS = [1_000, 3_000, 5_000] as const;
 

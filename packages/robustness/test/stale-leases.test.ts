@@ -1,7 +1,7 @@
 import { LeaseGrantRequest, LeaseService } from "@sagong/kv/testing";
 import { describe, expect, it } from "vitest";
-import type { Machine } from "../src/member/machine.js";
-import { startElectedCluster, LIMIT_MS } from "./support/elected-cluster.js";
+import type { Machine } from "../src/member/machine.ts";
+import { startElectedCluster, LIMIT_MS } from "./support/elected-cluster.ts";
 
 const { leaseGrant, leaseKeepAlive, leaseLeases, leaseRevoke, leaseTimeToLive } =
   LeaseService.methods;

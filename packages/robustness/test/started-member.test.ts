@@ -7,9 +7,9 @@ import {
 } from "@sagong/kv/testing";
 import type { Channel } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import { replaceMember } from "../src/faults/replace-member.js";
-import { callStore } from "../src/history/call-store.js";
-import { type ElectedCluster, startElectedCluster } from "./support/elected-cluster.js";
+import { replaceMember } from "../src/faults/replace-member.ts";
+import { callStore } from "../src/history/call-store.ts";
+import { type ElectedCluster, startElectedCluster } from "./support/elected-cluster.ts";
 
 const { hash, hashKv, snapshot, status } = MaintenanceService.methods;
 const READ = { kind: "range", key: "a", serializable: true } as const;

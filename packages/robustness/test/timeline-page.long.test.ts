@@ -7,8 +7,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
-import { renderHtml } from "../src/report/html.js";
-import { exampleRun } from "./support/example-run.js";
+import { renderHtml } from "../src/report/html.ts";
+import { exampleRun } from "./support/example-run.ts";
 
 const chromium = spawnSync("sh", ["-c", "command -v chromium"], { encoding: "utf8" }).stdout.trim();
 // CI requires Chromium.

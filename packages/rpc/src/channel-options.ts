@@ -1,8 +1,8 @@
 /** Channel options, which are the same for every transport, and the parser for the endpoint. */
 import { isIP } from "node:net";
-import type { VerifiedPeer, Refusal, TlsMaterial } from "./server.js";
-import type { TlsProtocol } from "./tls-protocol.js";
-import type { Transport } from "./transport.js";
+import type { VerifiedPeer, Refusal, TlsMaterial } from "./server.ts";
+import type { TlsProtocol } from "./tls-protocol.ts";
+import type { Transport } from "./transport.ts";
 
 export interface ChannelOptions {
   /** `http://host:port`, `https://host:port`, `unix:/path/of/socket` or `unix://relative/path`. `unixs:` adds TLS. */

@@ -1,7 +1,7 @@
 /** The client's interface: calls to one or several endpoints, independent of the transport. */
-import type { EncodedMessage } from "./message/encoded-message.js";
-import type { MethodDescriptor } from "./message/method.js";
-import type { Metadata } from "./status.js";
+import type { EncodedMessage } from "./message/encoded-message.ts";
+import type { MethodDescriptor } from "./message/method.ts";
+import type { Metadata } from "./status.ts";
 
 export interface CallOptions {
   readonly signal?: AbortSignal;

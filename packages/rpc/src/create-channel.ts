@@ -1,8 +1,8 @@
-import type { ChannelOptions } from "./channel-options.js";
-import type { Channel } from "./channel.js";
-import { createGrpcJsChannel } from "./grpc-js/channel.js";
-import { createHttp2Channel } from "./http2/client/http2-channel.js";
-import { DEFAULT_TRANSPORT } from "./transport.js";
+import type { ChannelOptions } from "./channel-options.ts";
+import type { Channel } from "./channel.ts";
+import { createGrpcJsChannel } from "./grpc-js/channel.ts";
+import { createHttp2Channel } from "./http2/client/http2-channel.ts";
+import { DEFAULT_TRANSPORT } from "./transport.ts";
 
 /**
  * Creates a channel on the transport that the options select. The channel connects on its first

@@ -1,8 +1,8 @@
-import { createHttp2Server } from "./http2/server/http2-server.js";
-import type { RpcServer } from "./server.js";
-import { DEFAULT_TRANSPORT } from "./transport.js";
-import type { HttpServerOptions } from "./http/http-server-options.js";
-import { createNodeHttp2ServerOf } from "./http/node-http2-server.js";
+import { createHttp2Server } from "./http2/server/http2-server.ts";
+import type { RpcServer } from "./server.ts";
+import { DEFAULT_TRANSPORT } from "./transport.ts";
+import type { HttpServerOptions } from "./http/http-server-options.ts";
+import { createNodeHttp2ServerOf } from "./http/node-http2-server.ts";
 
 /** Creates a server for HTTP/1.1 and HTTP/2 on one port. */
 export function createHttpServer(options: HttpServerOptions): RpcServer {

@@ -1,11 +1,11 @@
 import { get } from "node:http";
 import { describe, expect, it } from "vitest";
-import { createServer } from "./create-server.js";
-import { HealthCheckRequest, HealthService } from "./gen/health.js";
-import { implement } from "./handler.js";
-import { StatusCode } from "./status.js";
-import { createGrpcJsChannel } from "./grpc-js/channel.js";
-import { TRANSPORTS } from "./transport.js";
+import { createServer } from "./create-server.ts";
+import { HealthCheckRequest, HealthService } from "./gen/health.ts";
+import { implement } from "./handler.ts";
+import { StatusCode } from "./status.ts";
+import { createGrpcJsChannel } from "./grpc-js/channel.ts";
+import { TRANSPORTS } from "./transport.ts";
 
 describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
   it("serves HTTP/1.1 on the same port", async () => {

@@ -1,7 +1,7 @@
-import { createGrpcJsServer } from "./grpc-js/server.js";
-import { createHttp2Server } from "./http2/server/http2-server.js";
-import type { RpcServer, RpcServerOptions } from "./server.js";
-import { DEFAULT_TRANSPORT } from "./transport.js";
+import { createGrpcJsServer } from "./grpc-js/server.ts";
+import { createHttp2Server } from "./http2/server/http2-server.ts";
+import type { RpcServer, RpcServerOptions } from "./server.ts";
+import { DEFAULT_TRANSPORT } from "./transport.ts";
 
 /** Creates a server on the transport that the options select. */
 export function createServer(options: RpcServerOptions): RpcServer {

@@ -2,9 +2,9 @@
  * The interface of a service implementation: functions of requests, independent of the transport.
  * Our own HTTP/2 engine, grpc-js and the in-memory channel call the same functions.
  */
-import type { EncodedMessage } from "./message/encoded-message.js";
-import type { MethodDescriptor, MethodKind, ServiceDescriptor } from "./message/method.js";
-import type { Metadata } from "./status.js";
+import type { EncodedMessage } from "./message/encoded-message.ts";
+import type { MethodDescriptor, MethodKind, ServiceDescriptor } from "./message/method.ts";
+import type { Metadata } from "./status.ts";
 
 /** A call, as seen by its handler. */
 export interface ServerCall {

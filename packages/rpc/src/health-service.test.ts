@@ -1,8 +1,8 @@
 import { realClock } from "@sagong/base/real";
 import { describe, expect, it } from "vitest";
-import { HealthCheckRequest, HealthService, ServingStatus } from "./gen/health.js";
-import { createHealthService } from "./health-service.js";
-import { createMemoryChannel } from "./memory/memory-channel.js";
+import { HealthCheckRequest, HealthService, ServingStatus } from "./gen/health.ts";
+import { createHealthService } from "./health-service.ts";
+import { createMemoryChannel } from "./memory/memory-channel.ts";
 
 const { check, watch } = HealthService.methods;
 

@@ -3,9 +3,9 @@
  * owner provides at each check.
  */
 import { type Clock, sleep } from "@sagong/base";
-import { HealthCheckResponse, HealthService, ServingStatus } from "./gen/health.js";
-import { implement, type ServiceImplementation } from "./handler.js";
-import { RpcError, StatusCode } from "./status.js";
+import { HealthCheckResponse, HealthService, ServingStatus } from "./gen/health.ts";
+import { implement, type ServiceImplementation } from "./handler.ts";
+import { RpcError, StatusCode } from "./status.ts";
 
 /** Interval between health checks for a Watch call, in milliseconds. */
 const WATCH_MS = 1_000;

@@ -1,10 +1,10 @@
 // Services as data
-export { MessageDecodeError } from "./message/decode-error.js";
-export { EncodedMessage } from "./message/encoded-message.js";
-export type { MessageType } from "./message/message-type.js";
-export type { AnyMethod, MethodDescriptor, ServiceDescriptor } from "./message/method.js";
-export { type Metadata, NO_CONNECTION, RpcError, StatusCode } from "./status.js";
-export { toRpcError } from "./to-rpc-error.js";
+export { MessageDecodeError } from "./message/decode-error.ts";
+export { EncodedMessage } from "./message/encoded-message.ts";
+export type { MessageType } from "./message/message-type.ts";
+export type { AnyMethod, MethodDescriptor, ServiceDescriptor } from "./message/method.ts";
+export { type Metadata, NO_CONNECTION, RpcError, StatusCode } from "./status.ts";
+export { toRpcError } from "./to-rpc-error.ts";
 // For implementations of services
 export {
   type Handlers,
@@ -12,7 +12,7 @@ export {
   type PeerIdentity,
   type ServerCall,
   type ServiceImplementation,
-} from "./handler.js";
+} from "./handler.ts";
 export type {
   VerifiedPeer,
   Refusal,
@@ -23,31 +23,31 @@ export type {
   TlsMaterial,
   TlsPair,
   Traffic,
-} from "./server.js";
-export type { ServerKeepalive } from "./server-keepalive-options.js";
-export type { TlsProtocol } from "./tls-protocol.js";
-export { Outbox } from "./outbox.js";
+} from "./server.ts";
+export type { ServerKeepalive } from "./server-keepalive-options.ts";
+export type { TlsProtocol } from "./tls-protocol.ts";
+export { Outbox } from "./outbox.ts";
 // For clients
-export type { CallOptions, Channel, DuplexCall } from "./channel.js";
+export type { CallOptions, Channel, DuplexCall } from "./channel.ts";
 // Methods as HTTP with JSON, generated from their proto files
-export { FileDescriptorProto } from "./gen/descriptor.js";
-export { JsonGateway } from "./json/json-gateway.js";
-export { ServerReflectionService } from "./gen/reflection.js";
-export { createReflectionServices } from "./reflection-service.js";
-export { createHealthService } from "./health-service.js";
-export { HealthCheckRequest, HealthService, ServingStatus } from "./gen/health.js";
+export { FileDescriptorProto } from "./gen/descriptor.ts";
+export { JsonGateway } from "./json/json-gateway.ts";
+export { ServerReflectionService } from "./gen/reflection.ts";
+export { createReflectionServices } from "./reflection-service.ts";
+export { createHealthService } from "./health-service.ts";
+export { HealthCheckRequest, HealthService, ServingStatus } from "./gen/health.ts";
 // Transports: our own HTTP/2 or @grpc/grpc-js over sockets, or direct calls within one process
-export { DEFAULT_TRANSPORT, type Transport, TRANSPORTS } from "./transport.js";
-export { createServer } from "./create-server.js";
-export { ConnectionListener, UPGRADE_HEAD_BYTES_MAX } from "./listener/connection-listener.js";
-export { admitOwnUser } from "./listener/admit-own-user.js";
-export { closeIfNotYetValid } from "./listener/close-if-not-yet-valid.js";
-export { peerIdentityOf, type PeerCertificateInfo, subjectOf } from "./listener/peer-identity.js";
-export { CONNECTION_HEADERS } from "./http/connection-headers.js";
-export { httpDate } from "./http/http-date.js";
-export { createHttpServer } from "./create-http-server.js";
-export type { HttpHandler, HttpRequest, HttpResponse } from "./http/http-exchange.js";
-export type { ChannelOptions, ChannelTimeouts } from "./channel-options.js";
-export { createChannel } from "./create-channel.js";
-export { createMemoryChannel, type LocalChannel } from "./memory/memory-channel.js";
-export { createSwitchedChannel } from "./memory/switched-channel.js";
+export { DEFAULT_TRANSPORT, type Transport, TRANSPORTS } from "./transport.ts";
+export { createServer } from "./create-server.ts";
+export { ConnectionListener, UPGRADE_HEAD_BYTES_MAX } from "./listener/connection-listener.ts";
+export { admitOwnUser } from "./listener/admit-own-user.ts";
+export { closeIfNotYetValid } from "./listener/close-if-not-yet-valid.ts";
+export { peerIdentityOf, type PeerCertificateInfo, subjectOf } from "./listener/peer-identity.ts";
+export { CONNECTION_HEADERS } from "./http/connection-headers.ts";
+export { httpDate } from "./http/http-date.ts";
+export { createHttpServer } from "./create-http-server.ts";
+export type { HttpHandler, HttpRequest, HttpResponse } from "./http/http-exchange.ts";
+export type { ChannelOptions, ChannelTimeouts } from "./channel-options.ts";
+export { createChannel } from "./create-channel.ts";
+export { createMemoryChannel, type LocalChannel } from "./memory/memory-channel.ts";
+export { createSwitchedChannel } from "./memory/switched-channel.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Interruption } from "./interruption.js";
+import { Interruption } from "./interruption.ts";
 
 const never = new Promise<never>(() => {});
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { EncodedMessage } from "./message/encoded-message.js";
-import { Outbox, type OutboxPort } from "./outbox.js";
+import { EncodedMessage } from "./message/encoded-message.ts";
+import { Outbox, type OutboxPort } from "./outbox.ts";
 
 class FakePort implements OutboxPort {
   readonly seen: unknown[] = [];

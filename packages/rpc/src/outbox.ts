@@ -13,8 +13,8 @@
  * O1 messages are delivered in order, followed by the end or the failure.
  * O2 `onClosed` is called once, however the call ends. Nothing is sent after it.
  */
-import { EncodedMessage } from "./message/encoded-message.js";
-import { RpcError, StatusCode } from "./status.js";
+import { EncodedMessage } from "./message/encoded-message.ts";
+import { RpcError, StatusCode } from "./status.ts";
 
 /** The interface of a transport that accepts responses. */
 export interface OutboxPort {

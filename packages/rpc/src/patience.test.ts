@@ -6,13 +6,13 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer as createTcpServer, type Socket } from "node:net";
 import { realClock } from "@sagong/base/real";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import type { Channel } from "./channel.js";
-import { createChannel } from "./create-channel.js";
-import { createHealthService } from "./health-service.js";
-import { createServer } from "./create-server.js";
-import { HealthCheckRequest, HealthService } from "./gen/health.js";
-import { StatusCode } from "./status.js";
-import { type Transport, TRANSPORTS } from "./transport.js";
+import type { Channel } from "./channel.ts";
+import { createChannel } from "./create-channel.ts";
+import { createHealthService } from "./health-service.ts";
+import { createServer } from "./create-server.ts";
+import { HealthCheckRequest, HealthService } from "./gen/health.ts";
+import { StatusCode } from "./status.ts";
+import { type Transport, TRANSPORTS } from "./transport.ts";
 
 const PATIENCE = { connectMs: 200, silenceMs: 200, answerMs: 200 };
 

@@ -1,13 +1,13 @@
 import { realClock } from "@sagong/base/real";
 import { expect, it } from "vitest";
-import { DescriptorProto, FileDescriptorProto, ServiceDescriptorProto } from "./gen/descriptor.js";
+import { DescriptorProto, FileDescriptorProto, ServiceDescriptorProto } from "./gen/descriptor.ts";
 import {
   type ServerReflectionRequest,
   type ServerReflectionResponse,
   ServerReflectionService,
-} from "./gen/reflection.js";
-import { createMemoryChannel } from "./memory/memory-channel.js";
-import { createReflectionServices } from "./reflection-service.js";
+} from "./gen/reflection.ts";
+import { createMemoryChannel } from "./memory/memory-channel.ts";
+import { createReflectionServices } from "./reflection-service.ts";
 
 const message = DescriptorProto.create({
   name: "Outer",

@@ -2,15 +2,15 @@
  * gRPC server reflection for tools without proto files (grpcurl, Postman). Provides both versions
  * of the service, which only differ in their name.
  */
-import { type DescriptorProto, FileDescriptorProto } from "./gen/descriptor.js";
+import { type DescriptorProto, FileDescriptorProto } from "./gen/descriptor.ts";
 import {
   type ServerReflectionRequest,
   ServerReflectionResponse,
   ServerReflectionService,
-} from "./gen/reflection.js";
-import { implement, type ServiceImplementation } from "./handler.js";
-import type { ServiceDescriptor } from "./message/method.js";
-import { StatusCode } from "./status.js";
+} from "./gen/reflection.ts";
+import { implement, type ServiceImplementation } from "./handler.ts";
+import type { ServiceDescriptor } from "./message/method.ts";
+import { StatusCode } from "./status.ts";
 
 type Answer = NonNullable<ServerReflectionResponse["messageResponse"]>;
 

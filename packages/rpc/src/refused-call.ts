@@ -1,5 +1,5 @@
-import type { DuplexCall } from "./channel.js";
-import type { RpcError } from "./status.js";
+import type { DuplexCall } from "./channel.ts";
+import type { RpcError } from "./status.ts";
 
 /** A call that was refused before it started. */
 export function refusedCall<Request, Response>(error: RpcError): DuplexCall<Request, Response> {

@@ -2,11 +2,11 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { X509Certificate } from "node:crypto";
 import type { SecureContext } from "node:tls";
-import type { ServiceImplementation } from "./handler.js";
-import type { HttpHandler } from "./http/http-exchange.js";
-import type { ServerKeepalive } from "./server-keepalive-options.js";
-import type { TlsProtocol } from "./tls-protocol.js";
-import type { Transport } from "./transport.js";
+import type { ServiceImplementation } from "./handler.ts";
+import type { HttpHandler } from "./http/http-exchange.ts";
+import type { ServerKeepalive } from "./server-keepalive-options.ts";
+import type { TlsProtocol } from "./tls-protocol.ts";
+import type { Transport } from "./transport.ts";
 
 /** A certificate and its private key, in PEM format. */
 export interface TlsPair {

@@ -1,6 +1,6 @@
 import { errorText } from "@sagong/base";
-import { MessageDecodeError } from "./message/decode-error.js";
-import { RpcError, StatusCode } from "./status.js";
+import { MessageDecodeError } from "./message/decode-error.ts";
+import { RpcError, StatusCode } from "./status.ts";
 
 /**
  * Converts any error to an `RpcError`. `code` defaults to Internal for an unreadable message, and

@@ -22,8 +22,8 @@ import type {
 } from "@sagong/api/gen/resource-v1";
 import type { ControllerContext } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
-import type { DeviceView } from "./framework/cluster-view.js";
-import { devicesIn } from "./plugins/dynamic-resources/device-pools.js";
+import type { DeviceView } from "./framework/cluster-view.ts";
+import { devicesIn } from "./plugins/dynamic-resources/device-pools.ts";
 
 export class AllocatedDevices implements DeviceView {
   /** Undefined if the API server does not serve resource claims. */

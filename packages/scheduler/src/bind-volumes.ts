@@ -3,8 +3,8 @@ import { keyOf, PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { findVolume, SELECTED_NODE } from "@sagong/api/types";
 import type { ObjectClient } from "@sagong/client";
-import type { StorageView } from "./framework/cluster-view.js";
-import { isProvisionedByNode, unboundClaims } from "./plugins/volume-binding/volume-binding.js";
+import type { StorageView } from "./framework/cluster-view.ts";
+import { isProvisionedByNode, unboundClaims } from "./plugins/volume-binding/volume-binding.ts";
 
 export interface ClaimDependencies {
   readonly client: ObjectClient;

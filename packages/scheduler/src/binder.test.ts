@@ -4,7 +4,7 @@ import { VirtualClock } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { Binder } from "./binder.js";
+import { Binder } from "./binder.ts";
 
 const CONTAINERS = [{ name: "main", image: "a" }];
 

@@ -37,9 +37,9 @@ import type {
 } from "@sagong/api/gen/storage-v1";
 import type { ControllerContext } from "@sagong/client/controller";
 import type { IndexDefinition, Informer } from "@sagong/client/informer";
-import { AllocatedDevices } from "./allocated-devices.js";
-import type { ClusterCache } from "./framework/cluster-cache.js";
-import type { StorageView } from "./framework/cluster-view.js";
+import { AllocatedDevices } from "./allocated-devices.ts";
+import type { ClusterCache } from "./framework/cluster-cache.ts";
+import type { StorageView } from "./framework/cluster-view.ts";
 
 /** Finished pods use no resources of their node. kube-scheduler has the same selector. */
 const PODS_NOT_ENDED = "status.phase!=Succeeded,status.phase!=Failed";

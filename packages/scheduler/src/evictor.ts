@@ -8,7 +8,7 @@ import { timeText } from "@sagong/api/meta";
 import type { Clock } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { type EventRecorder, referenceTo } from "@sagong/client/controller";
-import { PREEMPTED } from "./framework/preemption/plan-preemption.js";
+import { PREEMPTED } from "./framework/preemption/plan-preemption.ts";
 
 export interface EvictorDependencies {
   readonly client: ObjectClient;

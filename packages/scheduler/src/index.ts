@@ -1,3 +1,3 @@
 /** The scheduler. */
-export type { Decision } from "./scheduler.js";
-export { runScheduler, startScheduler } from "./start-scheduler.js";
+export type { Decision } from "./scheduler.ts";
+export { runScheduler, startScheduler } from "./start-scheduler.ts";

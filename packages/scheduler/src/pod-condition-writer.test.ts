@@ -5,8 +5,8 @@ import type { ObjectClient } from "@sagong/client";
 import { Informer } from "@sagong/client/informer";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { Binder } from "./binder.js";
-import { PodConditionWriter } from "./pod-condition-writer.js";
+import { Binder } from "./binder.ts";
+import { PodConditionWriter } from "./pod-condition-writer.ts";
 
 const NO_ROOM = { reason: "Unschedulable", message: "0/1 nodes are available: …" } as const;
 

@@ -8,13 +8,13 @@ import { keyOf, keyText } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText, type Logger, TaskGroup } from "@sagong/base";
 import type { Informer } from "@sagong/client/informer";
-import { Evictor, type EvictorDependencies } from "./evictor.js";
-import type { ClusterCache } from "./framework/cluster-cache.js";
-import { type PodInfo, podInfoOf, podKey } from "./framework/pod-info.js";
-import type { PreemptionPlan } from "./framework/preemption/plan-preemption.js";
-import type { PodConditionWriter } from "./pod-condition-writer.js";
-import type { SchedulingQueue } from "./queue/scheduling-queue.js";
-import type { RefusingPlugin } from "./queue/unschedulable-pods.js";
+import { Evictor, type EvictorDependencies } from "./evictor.ts";
+import type { ClusterCache } from "./framework/cluster-cache.ts";
+import { type PodInfo, podInfoOf, podKey } from "./framework/pod-info.ts";
+import type { PreemptionPlan } from "./framework/preemption/plan-preemption.ts";
+import type { PodConditionWriter } from "./pod-condition-writer.ts";
+import type { SchedulingQueue } from "./queue/scheduling-queue.ts";
+import type { RefusingPlugin } from "./queue/unschedulable-pods.ts";
 
 export interface PreemptorDependencies extends EvictorDependencies {
   readonly logger: Logger;

@@ -13,8 +13,8 @@ import type { ObjectClient } from "@sagong/client";
 import type { RunningComponent } from "@sagong/client/controller";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { runScheduler } from "./start-scheduler.js";
-import { nodeOf } from "./testing/cluster-objects.js";
+import { runScheduler } from "./start-scheduler.ts";
+import { nodeOf } from "./testing/cluster-objects.ts";
 
 let cluster: ControllerCluster;
 /** Number of upcoming bindings to refuse. */

@@ -19,15 +19,15 @@ import { CLAIM_FINALIZER, consumerOf, isReservedFor } from "@sagong/api/types";
 import type { Logger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { deleteByUid } from "@sagong/client/controller";
-import type { AllocatedDevices } from "./allocated-devices.js";
-import { podKey } from "./framework/pod-info.js";
+import type { AllocatedDevices } from "./allocated-devices.ts";
+import { podKey } from "./framework/pod-info.ts";
 import {
   findAbandonedClaim,
   findBlockingClaims,
   type PlacedClaim,
   allocateClaimsOnNode,
   usesClaims,
-} from "./plugins/dynamic-resources/dynamic-resources.js";
+} from "./plugins/dynamic-resources/dynamic-resources.ts";
 
 export interface ReserverDependencies {
   readonly client: ObjectClient;

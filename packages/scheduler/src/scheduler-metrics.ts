@@ -1,6 +1,6 @@
 /** The metrics of kube-scheduler (pkg/scheduler/metrics). */
 import { exponentialBuckets, type MetricsRegistry } from "@sagong/base";
-import type { SchedulingQueue } from "./queue/scheduling-queue.js";
+import type { SchedulingQueue } from "./queue/scheduling-queue.ts";
 
 export type AttemptResult = "scheduled" | "unschedulable" | "error";
 

@@ -22,30 +22,30 @@ import {
 } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { EventRecorder, RecordedEvent } from "@sagong/client/controller";
-import { bindVolumes } from "./bind-volumes.js";
-import { Binder } from "./binder.js";
-import type { ClusterInformers } from "./cluster-informers.js";
-import type { Extenders } from "./extenders/extenders.js";
-import { type Choice, chooseNode, type ChooseOptions } from "./framework/choose-node.js";
-import { ClusterCache } from "./framework/cluster-cache.js";
-import { type ClusterChange, nodeEvents, assignedPodEvents } from "./framework/cluster-event.js";
-import type { CandidateNode, Plugins } from "./framework/plugin.js";
-import { type PodInfo, podInfoOf, podKey } from "./framework/pod-info.js";
-import { dynamicResources, usesClaims } from "./plugins/dynamic-resources/dynamic-resources.js";
+import { bindVolumes } from "./bind-volumes.ts";
+import { Binder } from "./binder.ts";
+import type { ClusterInformers } from "./cluster-informers.ts";
+import type { Extenders } from "./extenders/extenders.ts";
+import { type Choice, chooseNode, type ChooseOptions } from "./framework/choose-node.ts";
+import { ClusterCache } from "./framework/cluster-cache.ts";
+import { type ClusterChange, nodeEvents, assignedPodEvents } from "./framework/cluster-event.ts";
+import type { CandidateNode, Plugins } from "./framework/plugin.ts";
+import { type PodInfo, podInfoOf, podKey } from "./framework/pod-info.ts";
+import { dynamicResources, usesClaims } from "./plugins/dynamic-resources/dynamic-resources.ts";
 import {
   PodConditionWriter,
   type UnscheduledReason,
   type StatusUpdate,
-} from "./pod-condition-writer.js";
-import { Preemptor } from "./preemptor.js";
-import { hasGates, SchedulingQueue } from "./queue/scheduling-queue.js";
-import type { RefusingPlugin } from "./queue/unschedulable-pods.js";
-import { ResourceClaimReserver } from "./resource-claim-reserver.js";
+} from "./pod-condition-writer.ts";
+import { Preemptor } from "./preemptor.ts";
+import { hasGates, SchedulingQueue } from "./queue/scheduling-queue.ts";
+import type { RefusingPlugin } from "./queue/unschedulable-pods.ts";
+import { ResourceClaimReserver } from "./resource-claim-reserver.ts";
 import {
   type AttemptResult,
   type SchedulerMetrics,
   schedulerMetrics,
-} from "./scheduler-metrics.js";
+} from "./scheduler-metrics.ts";
 
 /** Scheduler name of pods that do not specify one. */
 export const DEFAULT_SCHEDULER_NAME = "default-scheduler";

@@ -11,8 +11,8 @@ import {
   interceptBindings,
 } from "@sagong/fixtures/scheduler-rig";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { readSchedulerConfiguration } from "./config/read-configuration.js";
-import type { podOf } from "./testing/cluster-objects.js";
+import { readSchedulerConfiguration } from "./config/read-configuration.ts";
+import type { podOf } from "./testing/cluster-objects.ts";
 
 const HOST = "kubernetes.io/hostname";
 

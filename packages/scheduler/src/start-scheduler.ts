@@ -11,14 +11,14 @@ import {
   runWithoutElection,
   startElectedComponent,
 } from "@sagong/client/controller";
-import { ClusterInformers } from "./cluster-informers.js";
-import { DEFAULT_LEADER } from "./config/leader-election.js";
-import type { SchedulerSettings } from "./config/read-configuration.js";
-import { Extenders } from "./extenders/extenders.js";
-import type { Plugins } from "./framework/plugin.js";
-import type { PodInfo } from "./framework/pod-info.js";
-import { DEFAULT_PLUGINS } from "./plugins/default-plugins.js";
-import { type Decision, DEFAULT_SCHEDULER_NAME, type Profile, Scheduler } from "./scheduler.js";
+import { ClusterInformers } from "./cluster-informers.ts";
+import { DEFAULT_LEADER } from "./config/leader-election.ts";
+import type { SchedulerSettings } from "./config/read-configuration.ts";
+import { Extenders } from "./extenders/extenders.ts";
+import type { Plugins } from "./framework/plugin.ts";
+import type { PodInfo } from "./framework/pod-info.ts";
+import { DEFAULT_PLUGINS } from "./plugins/default-plugins.ts";
+import { type Decision, DEFAULT_SCHEDULER_NAME, type Profile, Scheduler } from "./scheduler.ts";
 
 const DEFAULT_PROFILES: ReadonlyMap<string, Plugins> = new Map([
   [DEFAULT_SCHEDULER_NAME, DEFAULT_PLUGINS],

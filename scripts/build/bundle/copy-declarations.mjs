@@ -98,7 +98,7 @@ function declarationOf(packages, path, name) {
  * @param {string} specifier
  */
 function resolve(packages, from, specifier) {
-  if (specifier.startsWith(".")) return join(dirname(from), specifier.replace(/\.js$/, ".d.ts"));
+  if (specifier.startsWith(".")) return join(dirname(from), specifier.replace(/\.ts$/, ".d.ts"));
   const [, name, subpath = ""] = /^@sagong\/([^/]+)(\/.+)?$/.exec(specifier) ?? [];
   if (name !== undefined) return exportOf(packages, name, `.${subpath}`);
   throw new Error(`Cannot ship the types of ${from}: a user has no "${specifier}" for them`);

@@ -1,6 +1,6 @@
 /** Setup file of the system tests: any error in the browser's log fails the current test. */
 import { afterEach } from "vitest";
-import { loggedErrors } from "./logged-errors.js";
+import { loggedErrors } from "./logged-errors.ts";
 
 afterEach(() => {
   const errors = loggedErrors.splice(0);

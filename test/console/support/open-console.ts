@@ -3,9 +3,9 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { chromium, type Browser } from "playwright-core";
-import { findTool } from "../../support/tools.js";
-import { SAGONG } from "../../support/sagong-program.js";
-import { loggedErrors } from "./logged-errors.js";
+import { findTool } from "../../support/tools.ts";
+import { SAGONG } from "../../support/sagong-program.ts";
+import { loggedErrors } from "./logged-errors.ts";
 
 /** Without these flags, Chromium looks for updates at every start. */
 const QUIET = ["--disable-background-networking", "--disable-component-update", "--disable-sync"];

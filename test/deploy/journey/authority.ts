@@ -1,9 +1,9 @@
 /** Pebble, the test server of Let's Encrypt, and the site's DNS server. Both run on the laptop. */
 import { writeFileSync } from "node:fs";
-import type { Machine } from "../../support/machines.js";
-import { retryUntil } from "../../support/until.js";
-import { LAPTOP_ADDRESS } from "../support/cloud-network.js";
-import { spawnDaemon } from "../../support/spawn-daemon.js";
+import type { Machine } from "../../support/machines.ts";
+import { retryUntil } from "../../support/until.ts";
+import { LAPTOP_ADDRESS } from "../support/cloud-network.ts";
+import { spawnDaemon } from "../../support/spawn-daemon.ts";
 
 export interface Authority {
   readonly acmeFlags: readonly string[];

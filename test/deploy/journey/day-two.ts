@@ -1,7 +1,7 @@
 /** The commands after the first release, in the project's folder. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
-import { retryUntil } from "../../support/until.js";
+import { retryUntil } from "../../support/until.ts";
 import {
   appendToFile,
   DOMAIN,
@@ -10,8 +10,8 @@ import {
   sagong,
   sagongOrThrow,
   type Step,
-} from "./journey.js";
-import { expectNoFailure, withVisitors } from "./visitors.js";
+} from "./journey.ts";
+import { expectNoFailure, withVisitors } from "./visitors.ts";
 
 const SCHEDULE_MS = 120_000;
 const POLL_MS = 5_000;

@@ -1,8 +1,8 @@
 /** Releases that fail. Each must name the cause, and leave the old release serving. */
 import assert from "node:assert/strict";
 import { rmSync, writeFileSync } from "node:fs";
-import { retryUntil } from "../../support/until.js";
-import type { TestServer } from "../support/test-server.js";
+import { retryUntil } from "../../support/until.ts";
+import type { TestServer } from "../support/test-server.ts";
 import {
   appendToFile,
   changeOneLine,
@@ -15,8 +15,8 @@ import {
   sagongOrThrow,
   seconds,
   type Step,
-} from "./journey.js";
-import { expectNoFailure, withVisitors } from "./visitors.js";
+} from "./journey.ts";
+import { expectNoFailure, withVisitors } from "./visitors.ts";
 
 interface Fault {
   readonly cause: RegExp;

@@ -1,7 +1,7 @@
 /** The checks after all other steps. */
 import assert from "node:assert/strict";
-import { askApi, inspect, sagongOrThrow, type Step } from "./journey.js";
-import { MARKER, readNotifications } from "./witnesses.js";
+import { askApi, inspect, sagongOrThrow, type Step } from "./journey.ts";
+import { MARKER, readNotifications } from "./witnesses.ts";
 
 /** Matches the marker, without putting it into the process list. */
 const PATTERN = `[${MARKER[0]}]${MARKER.slice(1)}`;

@@ -1,7 +1,7 @@
 /** One command leads from bare servers to a site with a trusted certificate. */
 import assert from "node:assert/strict";
-import { curl, DOMAIN, liveVersions, sagongOrThrow, seconds, type Step } from "./journey.js";
-import { retryUntil } from "../../support/until.js";
+import { curl, DOMAIN, liveVersions, sagongOrThrow, seconds, type Step } from "./journey.ts";
+import { retryUntil } from "../../support/until.ts";
 
 /** The other servers learn of the certificate a moment after the command. */
 const SPREAD_MS = 5_000;

@@ -4,9 +4,9 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { retryUntil } from "../../support/until.js";
-import type { Site } from "../support/site.js";
-import type { TestServer } from "../support/test-server.js";
+import { retryUntil } from "../../support/until.ts";
+import type { Site } from "../support/site.ts";
+import type { TestServer } from "../support/test-server.ts";
 
 export interface Journey {
   /** `vault` keeps the backups. */

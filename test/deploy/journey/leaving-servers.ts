@@ -1,9 +1,9 @@
 /** Servers that leave on purpose, most servers lost, and all servers lost. */
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
-import { retryUntil } from "../../support/until.js";
-import type { TestServer } from "../support/test-server.js";
-import { confirmedRows } from "./final-checks.js";
+import { retryUntil } from "../../support/until.ts";
+import type { TestServer } from "../support/test-server.ts";
+import { confirmedRows } from "./final-checks.ts";
 import {
   askApi,
   findDatabaseServer,
@@ -13,8 +13,8 @@ import {
   seconds,
   type Step,
   waitUntilHealthy,
-} from "./journey.js";
-import { describeVisits, withVisitors } from "./visitors.js";
+} from "./journey.ts";
+import { describeVisits, withVisitors } from "./visitors.ts";
 
 const ANSWER_MS = 120_000;
 

@@ -1,7 +1,7 @@
 /** The loss of a server without the database, and then of the database's server. */
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
-import { retryUntil } from "../../support/until.js";
+import { retryUntil } from "../../support/until.ts";
 import {
   askApi,
   findDatabaseServer,
@@ -12,8 +12,8 @@ import {
   seconds,
   type Step,
   waitUntilHealthy,
-} from "./journey.js";
-import { expectNoFailure, withVisitors } from "./visitors.js";
+} from "./journey.ts";
+import { expectNoFailure, withVisitors } from "./visitors.ts";
 
 /** The cluster has given up the server, moved its pods and told the team within this time. */
 const OBSERVED_MS = 110_000;

@@ -1,11 +1,11 @@
 /** Boots the machines of the journey, and prepares the laptop. Installs nothing on the servers. */
 import { dirname } from "node:path";
-import type { DebianVersion } from "../support/bare-debian.js";
-import { laptopProgram, openSite } from "../support/site.js";
-import { type Authority, startAuthority } from "./authority.js";
-import { DOMAIN, type Journey } from "./journey.js";
-import { startWitnesses } from "./witnesses.js";
-import { VAULT_HOST, writeProject } from "./write-project.js";
+import type { DebianVersion } from "../support/bare-debian.ts";
+import { laptopProgram, openSite } from "../support/site.ts";
+import { type Authority, startAuthority } from "./authority.ts";
+import { DOMAIN, type Journey } from "./journey.ts";
+import { startWitnesses } from "./witnesses.ts";
+import { VAULT_HOST, writeProject } from "./write-project.ts";
 
 const DISK_BYTES = 4 * 1024 ** 3;
 /** The laptop begins without images, and leaves none on this machine. */

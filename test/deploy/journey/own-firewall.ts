@@ -1,6 +1,6 @@
 /** The owner turns on ufw, and allows only ssh and the site. */
 import assert from "node:assert/strict";
-import { sagongOrThrow, type Step, waitUntilHealthy } from "./journey.js";
+import { sagongOrThrow, type Step, waitUntilHealthy } from "./journey.ts";
 
 export const ownFirewall: Step = async (journey) => {
   const { servers, site } = journey;

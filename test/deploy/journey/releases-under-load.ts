@@ -8,8 +8,8 @@ import {
   sagongOrThrow,
   seconds,
   type Step,
-} from "./journey.js";
-import { expectNoFailure, withVisitors } from "./visitors.js";
+} from "./journey.ts";
+import { expectNoFailure, withVisitors } from "./visitors.ts";
 
 const RELEASES = 20;
 const TIMED_RELEASES = 5;

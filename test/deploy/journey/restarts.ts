@@ -1,8 +1,8 @@
 /** Restarts of the service, and reboots of the servers. */
 import assert from "node:assert/strict";
-import type { TestServer } from "../support/test-server.js";
-import { listContainers, sagongOrThrow, seconds, type Step, waitUntilHealthy } from "./journey.js";
-import { describeVisits, expectNoFailure, withVisitors } from "./visitors.js";
+import type { TestServer } from "../support/test-server.ts";
+import { listContainers, sagongOrThrow, seconds, type Step, waitUntilHealthy } from "./journey.ts";
+import { describeVisits, expectNoFailure, withVisitors } from "./visitors.ts";
 
 export const serviceRestarts: Step = async (journey) => {
   const before = await listContainers(journey);

@@ -1,9 +1,9 @@
 /** The steps of `npm run verify -- deploy`, in their order. */
 import { inspect } from "node:util";
 import { errorText } from "@sagong/base";
-import type { DebianVersion } from "../support/bare-debian.js";
-import { YEAR_STEPS } from "../year/real-histories.js";
-import { besideProduction, dayTwo } from "./day-two.js";
+import type { DebianVersion } from "../support/bare-debian.ts";
+import { YEAR_STEPS } from "../year/real-histories.ts";
+import { besideProduction, dayTwo } from "./day-two.ts";
 import {
   brokenImage,
   cutConnection,
@@ -11,17 +11,17 @@ import {
   fullDisks,
   oneFullDisk,
   wrongPort,
-} from "./failed-releases.js";
-import { confirmedRows, hiddenSecrets, notifications, uninstall } from "./final-checks.js";
-import { firstRelease } from "./first-release.js";
-import type { Journey, Step } from "./journey.js";
-import { lostMajority, restoreOnNewServers, shrinkAndGrow } from "./leaving-servers.js";
-import { destroyedDatabase, replacedServer, switchedOffServer } from "./lost-servers.js";
-import { ownFirewall } from "./own-firewall.js";
-import { oneLineRelease, releasesUnderLoad } from "./releases-under-load.js";
-import { commonReboot, serviceRestarts, singleReboots, upgradeUnderLoad } from "./restarts.js";
-import { closedServers } from "./strangers.js";
-import { upgrade } from "./upgrade.js";
+} from "./failed-releases.ts";
+import { confirmedRows, hiddenSecrets, notifications, uninstall } from "./final-checks.ts";
+import { firstRelease } from "./first-release.ts";
+import type { Journey, Step } from "./journey.ts";
+import { lostMajority, restoreOnNewServers, shrinkAndGrow } from "./leaving-servers.ts";
+import { destroyedDatabase, replacedServer, switchedOffServer } from "./lost-servers.ts";
+import { ownFirewall } from "./own-firewall.ts";
+import { oneLineRelease, releasesUnderLoad } from "./releases-under-load.ts";
+import { commonReboot, serviceRestarts, singleReboots, upgradeUnderLoad } from "./restarts.ts";
+import { closedServers } from "./strangers.ts";
+import { upgrade } from "./upgrade.ts";
 
 const STEPS: Readonly<Record<string, Step>> = {
   "first-release": firstRelease,

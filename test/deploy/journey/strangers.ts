@@ -1,10 +1,10 @@
 /** The view of strangers: the ports of the servers, and the packets between them. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { LAPTOP_ADDRESS, SUBNET } from "../support/cloud-network.js";
-import type { TestServer } from "../support/test-server.js";
-import type { Journey, Step } from "./journey.js";
-import { withVisitors } from "./visitors.js";
+import { LAPTOP_ADDRESS, SUBNET } from "../support/cloud-network.ts";
+import type { TestServer } from "../support/test-server.ts";
+import type { Journey, Step } from "./journey.ts";
+import { withVisitors } from "./visitors.ts";
 
 const WIREGUARD_PORT = 51_871;
 const CAPTURED_PACKETS = 3_000;

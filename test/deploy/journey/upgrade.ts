@@ -1,10 +1,10 @@
 /** The last release sets up the servers. This version upgrades, closes and encrypts them. */
 import assert from "node:assert/strict";
-import { findOldNode } from "../../support/archive-node.js";
-import { findRelease } from "../../support/tools.js";
-import { setAddressFilter } from "../support/cloud-network.js";
-import { confirmedRows } from "./final-checks.js";
-import { firstRelease } from "./first-release.js";
+import { findOldNode } from "../../support/archive-node.ts";
+import { findRelease } from "../../support/tools.ts";
+import { setAddressFilter } from "../support/cloud-network.ts";
+import { confirmedRows } from "./final-checks.ts";
+import { firstRelease } from "./first-release.ts";
 import {
   changeOneLine,
   liveVersions,
@@ -12,10 +12,10 @@ import {
   seconds,
   type Step,
   waitUntilHealthy,
-} from "./journey.js";
-import { describeTimes, releaseLines } from "./releases-under-load.js";
-import { captureClearTexts, closedServers, scanTcp } from "./strangers.js";
-import { describeVisits, withVisitors } from "./visitors.js";
+} from "./journey.ts";
+import { describeTimes, releaseLines } from "./releases-under-load.ts";
+import { captureClearTexts, closedServers, scanTcp } from "./strangers.ts";
+import { describeVisits, withVisitors } from "./visitors.ts";
 
 export const upgrade: Step = async (journey) => {
   const { router, servers } = journey.site;

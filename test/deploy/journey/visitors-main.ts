@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
 import { Agent, request } from "node:https";
 import { createSecureContext } from "node:tls";
-import type { Visit } from "./visitors.js";
+import type { Visit } from "./visitors.ts";
 
 /** Each server gets a request at this interval, whether or not it has answered the last one. */
 const INTERVAL_MS = 100;

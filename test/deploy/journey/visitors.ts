@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { DOMAIN, type Journey, seconds } from "./journey.js";
+import { DOMAIN, type Journey, seconds } from "./journey.ts";
 
 export interface Visit {
   /** Start, by the wall clock. */

@@ -1,9 +1,9 @@
 /** Two witnesses of the whole journey: the team's webhook, and a reader of the process list. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { hasCode } from "@sagong/base";
-import { spawnDaemon } from "../../support/spawn-daemon.js";
-import { LAPTOP_ADDRESS } from "../support/cloud-network.js";
-import type { Journey } from "./journey.js";
+import { spawnDaemon } from "../../support/spawn-daemon.ts";
+import { LAPTOP_ADDRESS } from "../support/cloud-network.ts";
+import type { Journey } from "./journey.ts";
 
 /** Each variable of `.env` has this text. */
 export const MARKER = "marker7f3a9c";

@@ -1,10 +1,10 @@
 /** Prepares the shop on the laptop: its files, its `.env`, and the images that a registry would have. */
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { writeShellRoot } from "@sagong/node/testing";
-import { copyPrograms, writeNginxFiles, writePostgresFiles } from "../../support/debian-images.js";
-import { repositoryRoot } from "../../support/repository-root.js";
-import { type Journey, sagongOrThrow } from "./journey.js";
-import { MARKER, WEBHOOK_URL } from "./witnesses.js";
+import { copyPrograms, writeNginxFiles, writePostgresFiles } from "../../support/debian-images.ts";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import { type Journey, sagongOrThrow } from "./journey.ts";
+import { MARKER, WEBHOOK_URL } from "./witnesses.ts";
 
 export const VAULT_HOST = "vault.test";
 

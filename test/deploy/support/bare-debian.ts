@@ -6,7 +6,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, renameSync } from "node:fs";
 import { removeTreeSync } from "@sagong/base/real";
-import { run } from "../../support/tools.js";
+import { run } from "../../support/tools.ts";
 
 const SUITES = { 11: "bullseye", 12: "bookworm", 13: "trixie" } as const;
 export type DebianVersion = keyof typeof SUITES;

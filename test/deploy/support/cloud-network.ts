@@ -3,7 +3,7 @@
  * The switch drops packets with other addresses, and the router gives each server a public address
  * by NAT. The laptop is outside. Nothing leads to the real machine's network.
  */
-import type { Machine } from "../../support/machines.js";
+import type { Machine } from "../../support/machines.ts";
 
 export const SUBNET = "10.53.0";
 export const PUBLIC_SUBNET = "10.54.0";

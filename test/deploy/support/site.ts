@@ -6,13 +6,13 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { removeTreeSync } from "@sagong/base/real";
-import { findArchiveNode } from "../../support/archive-node.js";
-import { hasMachines, Machine } from "../../support/machines.js";
-import { repositoryRoot } from "../../support/repository-root.js";
-import type { Outcome, RunOptions } from "../../support/tools.js";
-import { buildBareDebian, type DebianVersion } from "./bare-debian.js";
-import { connectLaptop, PUBLIC_SUBNET } from "./cloud-network.js";
-import { runOnHost, TestServer } from "./test-server.js";
+import { findArchiveNode } from "../../support/archive-node.ts";
+import { hasMachines, Machine } from "../../support/machines.ts";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import type { Outcome, RunOptions } from "../../support/tools.ts";
+import { buildBareDebian, type DebianVersion } from "./bare-debian.ts";
+import { connectLaptop, PUBLIC_SUBNET } from "./cloud-network.ts";
+import { runOnHost, TestServer } from "./test-server.ts";
 
 export interface SiteOptions<Name extends string> {
   /** Host names of the servers. Their addresses are 10.53.0.11, 10.53.0.12 and so on. */

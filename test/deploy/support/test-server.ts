@@ -6,11 +6,11 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { removeTreeSync } from "@sagong/base/real";
-import { Machine } from "../../support/machines.js";
-import { repositoryRoot } from "../../support/repository-root.js";
-import { type Outcome, run, type RunOptions } from "../../support/tools.js";
-import { retryUntil } from "../../support/until.js";
-import { connectServer, LAPTOP_ADDRESS, PUBLIC_SUBNET, SUBNET } from "./cloud-network.js";
+import { Machine } from "../../support/machines.ts";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import { type Outcome, run, type RunOptions } from "../../support/tools.ts";
+import { retryUntil } from "../../support/until.ts";
+import { connectServer, LAPTOP_ADDRESS, PUBLIC_SUBNET, SUBNET } from "./cloud-network.ts";
 
 export interface ServerSettings {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** Other projects in the cluster. Each function writes the files of one, and returns its folder. */
 import { writeFileSync } from "node:fs";
-import { STAGING_KEY, type World } from "./world.js";
+import { STAGING_KEY, type World } from "./world.ts";
 
 /** Another repository, whose folder has the name of the project. */
 export function writeNamesake(world: World): string {

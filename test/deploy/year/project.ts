@@ -1,6 +1,6 @@
 /** A Compose project as data, the edits that a user makes, and its files. */
 import { mkdirSync, writeFileSync } from "node:fs";
-import type { ProjectParts, World } from "./world.js";
+import type { ProjectParts, World } from "./world.ts";
 
 export interface Service {
   readonly name: string;

@@ -2,8 +2,8 @@
  * The promises of `sagong deploy`, checked after each step. The ledger has what the user may expect.
  * The checks compare it with containers, disks and repositories, and never with the cluster's objects.
  */
-import { KEPT_DAYS, type Project } from "./project.js";
-import { type Backup, type Container, type Database, STAGING_KEY, type World } from "./world.js";
+import { KEPT_DAYS, type Project } from "./project.ts";
+import { type Backup, type Container, type Database, STAGING_KEY, type World } from "./world.ts";
 
 export type PromiseName =
   | "one-writer"

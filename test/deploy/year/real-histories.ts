@@ -1,8 +1,8 @@
 /** Generated histories as steps of `npm run verify -- deploy`. */
-import { seconds, type Step } from "../journey/journey.js";
-import { prepareRealWorlds, RealWorld } from "./real-world.js";
-import { drawHistory } from "./steps.js";
-import { liveThrough } from "./user.js";
+import { seconds, type Step } from "../journey/journey.ts";
+import { prepareRealWorlds, RealWorld } from "./real-world.ts";
+import { drawHistory } from "./steps.ts";
+import { liveThrough } from "./user.ts";
 
 const HISTORIES = 10;
 const LENGTH = 20;

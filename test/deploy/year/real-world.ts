@@ -4,12 +4,12 @@
  */
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { writeShellRoot } from "@sagong/node/testing";
-import { copyPrograms, postgresBin, writePostgresFiles } from "../../support/debian-images.js";
-import { retryUntil } from "../../support/until.js";
-import { inspect, type Journey, sagong, sagongOrThrow } from "../journey/journey.js";
-import { VAULT_HOST } from "../journey/write-project.js";
-import type { TestServer } from "../support/test-server.js";
-import { NO_DUMP } from "./promises.js";
+import { copyPrograms, postgresBin, writePostgresFiles } from "../../support/debian-images.ts";
+import { retryUntil } from "../../support/until.ts";
+import { inspect, type Journey, sagong, sagongOrThrow } from "../journey/journey.ts";
+import { VAULT_HOST } from "../journey/write-project.ts";
+import type { TestServer } from "../support/test-server.ts";
+import { NO_DUMP } from "./promises.ts";
 import {
   type Answer,
   type Backup,
@@ -20,7 +20,7 @@ import {
   ROW,
   STAGING_KEY,
   type World,
-} from "./world.js";
+} from "./world.ts";
 
 const IMAGE = "local/year";
 const DATA_PATH = "/data";

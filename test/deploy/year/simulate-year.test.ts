@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { repositoryRoot } from "../../support/repository-root.js";
-import { run } from "../../support/tools.js";
-import { findAdvice } from "./advice.js";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import { run } from "../../support/tools.ts";
+import { findAdvice } from "./advice.ts";
 
 const SEEDS = 3;
 const TIMEOUT_MS = 240_000;

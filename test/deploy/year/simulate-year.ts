@@ -1,10 +1,10 @@
 /** Runs generated histories in memory, and shrinks those that fail. */
 import { createHash } from "node:crypto";
 import * as fc from "fast-check";
-import { withMemoryWorld } from "./memory/memory-world.js";
-import { BrokenPromise } from "./promises.js";
-import { drawHistory, historiesOf, type Step } from "./steps.js";
-import { liveThrough } from "./user.js";
+import { withMemoryWorld } from "./memory/memory-world.ts";
+import { BrokenPromise } from "./promises.ts";
+import { drawHistory, historiesOf, type Step } from "./steps.ts";
+import { liveThrough } from "./user.ts";
 
 export interface YearResult {
   readonly steps: readonly Step[];

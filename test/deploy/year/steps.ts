@@ -1,7 +1,7 @@
 /** The steps of a history, and their draw. Numbers choose modulo a length, so any list of steps can run. */
 import * as fc from "fast-check";
-import { type Edit, EDITS, KEPT_DAYS } from "./project.js";
-import { type Cut, LOSSES } from "./world.js";
+import { type Edit, EDITS, KEPT_DAYS } from "./project.ts";
+import { type Cut, LOSSES } from "./world.ts";
 
 export type Step =
   | {

@@ -1,7 +1,7 @@
 /** A user who types the steps of a history, follows the advice, and keeps the ledger. */
 import { mkdirSync, writeFileSync } from "node:fs";
-import { findAdvice, isQuestion, isRestore } from "./advice.js";
-import { writeManifests, writeNamesake } from "./neighbours.js";
+import { findAdvice, isQuestion, isRestore } from "./advice.ts";
+import { writeManifests, writeNamesake } from "./neighbours.ts";
 import {
   applyEdit,
   type Edit,
@@ -12,10 +12,10 @@ import {
   type Project,
   volumesOf,
   writeProject,
-} from "./project.js";
-import { ensure, Ledger, type PromiseName } from "./promises.js";
-import type { Step } from "./steps.js";
-import { type Answer, type CommandOptions, SERVERS, STAGING_KEY, type World } from "./world.js";
+} from "./project.ts";
+import { ensure, Ledger, type PromiseName } from "./promises.ts";
+import type { Step } from "./steps.ts";
+import { type Answer, type CommandOptions, SERVERS, STAGING_KEY, type World } from "./world.ts";
 
 interface Checkout {
   readonly folder: string;

@@ -9,10 +9,10 @@ import {
   revisionBytes,
   writeDatabase,
 } from "@sagong/kv/parsers";
-import type { Dice } from "../dice.js";
-import { mutate, overwrite } from "../mutate.js";
-import { compareWith } from "../programs.js";
-import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
+import type { Dice } from "../dice.ts";
+import { mutate, overwrite } from "../mutate.ts";
+import { compareWith } from "../programs.ts";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.ts";
 
 type Buckets = readonly (readonly [name: string, pairs: readonly Pair[]])[];
 

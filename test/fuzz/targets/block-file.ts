@@ -18,9 +18,9 @@ import {
   VersionBlock,
   versionBytesMax,
 } from "@sagong/kv/parsers";
-import type { Dice } from "../dice.js";
-import { mutate, overwrite } from "../mutate.js";
-import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
+import type { Dice } from "../dice.ts";
+import { mutate, overwrite } from "../mutate.ts";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.ts";
 
 interface WrittenBlock {
   readonly block: VersionBlock;

@@ -10,11 +10,11 @@ import {
   Uint,
   type Value,
 } from "@sagong/api/cel";
-import { compareExpressions } from "../cel-comparison.js";
-import { CEL_TYPES, expression } from "../cel-expressions.js";
-import type { Dice } from "../dice.js";
-import { mutate, nest } from "../mutate.js";
-import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
+import { compareExpressions } from "../cel-comparison.ts";
+import { CEL_TYPES, expression } from "../cel-expressions.ts";
+import type { Dice } from "../dice.ts";
+import { mutate, nest } from "../mutate.ts";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.ts";
 
 /** A tenth of Kubernetes' limit for one expression. */
 const COST_MAX = 100_000;

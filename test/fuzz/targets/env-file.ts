@@ -1,9 +1,9 @@
 /** Files with variables (`.env`, `env_file`). Long runs compare with `docker-compose config`. */
 import { ImportError, parseDotenv } from "@sagong/compose";
-import type { Dice } from "../dice.js";
-import { mutate, nest } from "../mutate.js";
-import { compareWith } from "../programs.js";
-import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
+import type { Dice } from "../dice.ts";
+import { mutate, nest } from "../mutate.ts";
+import { compareWith } from "../programs.ts";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.ts";
 
 const NAMES = ["A", "B", "C", "a.b", "constructor", "__proto__"];
 const WORDS = [..."\"'\\$#={}: \t\n\r".split(""), "export ", "${", ":-", "\ufeff", "$A"];

@@ -1,9 +1,9 @@
 /** HPACK: a damaged header block after valid ones, which have filled the table. Compared with nghttp2. */
 import { CLIENT_PREFACE, HpackDecoder, HpackEncoder, HpackError } from "@sagong/rpc/parsers";
-import { flatFields, plainFields, randomFields, REQUEST } from "../header-lists.js";
-import { mutate } from "../mutate.js";
-import { FLAG, FRAME, frame, readWithNghttp2 } from "../nghttp2.js";
-import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
+import { flatFields, plainFields, randomFields, REQUEST } from "../header-lists.ts";
+import { mutate } from "../mutate.ts";
+import { FLAG, FRAME, frame, readWithNghttp2 } from "../nghttp2.ts";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.ts";
 
 const LIST_BYTES = 16 * 1024;
 const FRAME_BYTES = 16 * 1024;

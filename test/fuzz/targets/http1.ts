@@ -10,10 +10,10 @@ import {
   REQUEST_ROLES,
   RESPONSE_ROLES,
 } from "@sagong/network/ingress";
-import type { Dice } from "../dice.js";
-import { type FramedMessage, readWithLlhttp } from "../llhttp.js";
-import { mutate } from "../mutate.js";
-import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
+import type { Dice } from "../dice.ts";
+import { type FramedMessage, readWithLlhttp } from "../llhttp.ts";
+import { mutate } from "../mutate.ts";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.ts";
 
 const HEAD_BYTES = 2_000;
 const FIELDS = [

@@ -13,11 +13,11 @@ import {
   MessageReader,
   ServerConnection,
 } from "@sagong/rpc/parsers";
-import type { Dice } from "../dice.js";
-import { flatFields, plainFields, randomFields, REQUEST } from "../header-lists.js";
-import { mutate } from "../mutate.js";
-import { FLAG, FRAME, frame, readWithNghttp2, type SeenRequest } from "../nghttp2.js";
-import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
+import type { Dice } from "../dice.ts";
+import { flatFields, plainFields, randomFields, REQUEST } from "../header-lists.ts";
+import { mutate } from "../mutate.ts";
+import { FLAG, FRAME, frame, readWithNghttp2, type SeenRequest } from "../nghttp2.ts";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.ts";
 
 const MESSAGE_BYTES = 10_000;
 const STREAMS = [1, 3, 5];

@@ -5,10 +5,10 @@ import {
   parseRelaxedPath,
   renderTemplate,
 } from "@sagong/api/json-path";
-import type { Dice } from "../dice.js";
-import { mutate, nest } from "../mutate.js";
-import { compareWith } from "../programs.js";
-import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
+import type { Dice } from "../dice.ts";
+import { mutate, nest } from "../mutate.ts";
+import { compareWith } from "../programs.ts";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.ts";
 
 const ITEMS = [
   { a: "x", b: 1, c: [1, 2, 3] },

@@ -13,9 +13,9 @@ import {
 } from "@sagong/api/codec";
 import { limitJsonDepth } from "@sagong/base";
 import { splitJsonStream } from "@sagong/client/objects";
-import { jsonText } from "../json-texts.js";
-import { mutate, nest } from "../mutate.js";
-import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
+import { jsonText } from "../json-texts.ts";
+import { mutate, nest } from "../mutate.ts";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.ts";
 
 const WORDS = [
   ...'{}[],:"\\ .e-+0\n\u2028\ufeff'.split(""),

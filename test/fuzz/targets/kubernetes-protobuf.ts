@@ -13,10 +13,10 @@ import {
 import { loadSchema } from "@sagong/api/load-schema";
 import { isListType, type TypeRef } from "@sagong/api/schema";
 import protobuf from "protobufjs";
-import type { Dice } from "../dice.js";
-import { mutate } from "../mutate.js";
-import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
-import { mutateMessage } from "../wire-format.js";
+import type { Dice } from "../dice.ts";
+import { mutate } from "../mutate.ts";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.ts";
+import { mutateMessage } from "../wire-format.ts";
 
 const schema = loadSchema();
 const KINDS = Object.entries(schema.facts.types).flatMap(([typeName, facts]) => {

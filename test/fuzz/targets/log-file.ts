@@ -11,9 +11,9 @@ import {
   WriteAheadLog,
 } from "@sagong/raft";
 import { recordHead, scanRecords } from "@sagong/raft/parsers";
-import type { Dice } from "../dice.js";
-import { mutate, overwrite } from "../mutate.js";
-import { expectSame, CheckFailure, type Target, tryParseAsync } from "../target.js";
+import type { Dice } from "../dice.ts";
+import { mutate, overwrite } from "../mutate.ts";
+import { expectSame, CheckFailure, type Target, tryParseAsync } from "../target.ts";
 
 type Files = Map<string, Buffer>;
 

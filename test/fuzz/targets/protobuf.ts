@@ -8,10 +8,10 @@ import { authMessages, kvMessages, rpcMessages, storeMessages } from "@sagong/kv
 import { raftMessages } from "@sagong/raft/parsers";
 import { MessageDecodeError, type MessageType } from "@sagong/rpc/message";
 import protobuf from "protobufjs";
-import { repositoryRoot } from "../../support/repository-root.js";
-import type { Dice } from "../dice.js";
-import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
-import { mutateMessage, split } from "../wire-format.js";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import type { Dice } from "../dice.ts";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.ts";
+import { mutateMessage, split } from "../wire-format.ts";
 
 const INTEGERS = ["0", "1", "127", "128", "2147483647", "4294967296", "9007199254740991", "-1"];
 

@@ -15,9 +15,9 @@ import {
   resetFrame,
   SpdyError,
 } from "@sagong/client/streaming";
-import type { Dice } from "../dice.js";
-import { mutate } from "../mutate.js";
-import { expectSame, CheckFailure, type Target, tryParse } from "../target.js";
+import type { Dice } from "../dice.ts";
+import { mutate } from "../mutate.ts";
+import { expectSame, CheckFailure, type Target, tryParse } from "../target.ts";
 
 const BLOCK_BYTES = 64 * 1024;
 

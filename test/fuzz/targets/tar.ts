@@ -9,10 +9,10 @@ import {
   tarHeader,
   tarPadding,
 } from "@sagong/node/images";
-import type { Dice } from "../dice.js";
-import { mutate, overwrite } from "../mutate.js";
-import { compareWith } from "../programs.js";
-import { expectSame, CheckFailure, type Target, tryParseAsync } from "../target.js";
+import type { Dice } from "../dice.ts";
+import { mutate, overwrite } from "../mutate.ts";
+import { compareWith } from "../programs.ts";
+import { expectSame, CheckFailure, type Target, tryParseAsync } from "../target.ts";
 
 type Item = TarEntry & { readonly content: Buffer };
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { retryUntil } from "../../support/until.js";
-import { type AnyObject, WAIT_MS } from "./api.js";
-import { expectLifecycle, expectStatusEndpoint } from "./lifecycle.js";
-import { testCluster } from "./test-cluster.js";
-import { webhookServer } from "./webhook-server.js";
+import { retryUntil } from "../../support/until.ts";
+import { type AnyObject, WAIT_MS } from "./api.ts";
+import { expectLifecycle, expectStatusEndpoint } from "./lifecycle.ts";
+import { testCluster } from "./test-cluster.ts";
+import { webhookServer } from "./webhook-server.ts";
 
 const GROUP = "/apis/admissionregistration.k8s.io/v1";
 const CONFIG_MAPS = { apiGroups: [""], apiVersions: ["v1"], resources: ["configmaps"] };

@@ -9,8 +9,8 @@ import { Agent, request } from "node:https";
 import type { KubeObject, ObjectList } from "@sagong/api";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { loadKubeconfig } from "@sagong/client/rest";
-import { retryUntil } from "../../support/until.js";
-import { ObjectWatch } from "./object-watch.js";
+import { retryUntil } from "../../support/until.ts";
+import { ObjectWatch } from "./object-watch.ts";
 
 /** Timeout for every condition that a test waits for, long enough for a busy machine. */
 export const WAIT_MS = 60_000;

@@ -1,7 +1,7 @@
 import { createPublicKey, verify, type webcrypto } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { expectLifecycle, replaceCurrent } from "./lifecycle.js";
-import { testCluster } from "./test-cluster.js";
+import { expectLifecycle, replaceCurrent } from "./lifecycle.ts";
+import { testCluster } from "./test-cluster.ts";
 
 interface Review {
   readonly status: Readonly<Record<string, unknown>>;

@@ -6,9 +6,9 @@ import { GO_AUTHORITY, issuedStatus, POD_REQUEST } from "@sagong/fixtures/pod-ce
 import { testAuthority } from "@sagong/rpc/testing";
 import { beforeAll, describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { expectLifecycle, expectStatusEndpoint } from "./lifecycle.js";
-import { podSpec } from "./pod-spec.js";
-import { testCluster } from "./test-cluster.js";
+import { expectLifecycle, expectStatusEndpoint } from "./lifecycle.ts";
+import { podSpec } from "./pod-spec.ts";
+import { testCluster } from "./test-cluster.ts";
 
 const CORE = "/api/v1/namespaces/default";
 const BUNDLES = "/apis/certificates.k8s.io/v1/clustertrustbundles";

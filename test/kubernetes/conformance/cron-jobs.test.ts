@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { AnyObject } from "./api.js";
-import { expectLifecycle, expectStatusEndpoint } from "./lifecycle.js";
-import { podSpec } from "./pod-spec.js";
-import { testCluster } from "./test-cluster.js";
+import type { AnyObject } from "./api.ts";
+import { expectLifecycle, expectStatusEndpoint } from "./lifecycle.ts";
+import { podSpec } from "./pod-spec.ts";
+import { testCluster } from "./test-cluster.ts";
 
 const MINUTE_MS = 60_000;
 const ago = (minutes: number): Date => new Date(Date.now() - minutes * MINUTE_MS);

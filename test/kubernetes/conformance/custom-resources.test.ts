@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { AnyObject, Answer } from "./api.js";
-import { type CustomKind, defineKind } from "./custom-kind.js";
-import { testCluster } from "./test-cluster.js";
-import { webhookServer } from "./webhook-server.js";
+import type { AnyObject, Answer } from "./api.ts";
+import { type CustomKind, defineKind } from "./custom-kind.ts";
+import { testCluster } from "./test-cluster.ts";
+import { webhookServer } from "./webhook-server.ts";
 
 type Site = AnyObject & {
   readonly address?: string;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { findTool } from "../../support/tools.js";
-import { retryUntil } from "../../support/until.js";
-import { type AnyObject, WAIT_MS } from "./api.js";
-import { defineKind } from "./custom-kind.js";
-import { testCluster } from "./test-cluster.js";
+import { findTool } from "../../support/tools.ts";
+import { retryUntil } from "../../support/until.ts";
+import { type AnyObject, WAIT_MS } from "./api.ts";
+import { defineKind } from "./custom-kind.ts";
+import { testCluster } from "./test-cluster.ts";
 
 interface DiscoveredGroup {
   readonly metadata: { readonly name?: string };

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { retryUntil } from "../../support/until.js";
-import { type AnyObject, WAIT_MS } from "./api.js";
-import { expectLifecycle, replaceCurrent } from "./lifecycle.js";
-import { workloadSpec } from "./pod-spec.js";
-import { testCluster } from "./test-cluster.js";
+import { retryUntil } from "../../support/until.ts";
+import { type AnyObject, WAIT_MS } from "./api.ts";
+import { expectLifecycle, replaceCurrent } from "./lifecycle.ts";
+import { workloadSpec } from "./pod-spec.ts";
+import { testCluster } from "./test-cluster.ts";
 
 const selector = { matchLabels: { app: "web" } };
 

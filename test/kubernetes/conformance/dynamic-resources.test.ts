@@ -1,6 +1,6 @@
 import { describe, it } from "vitest";
-import { expectLifecycle, expectStatusEndpoint } from "./lifecycle.js";
-import { testCluster } from "./test-cluster.js";
+import { expectLifecycle, expectStatusEndpoint } from "./lifecycle.ts";
+import { testCluster } from "./test-cluster.ts";
 
 const GROUP = "/apis/resource.k8s.io/v1";
 const DRIVER = "gpu.example.com";

@@ -1,10 +1,10 @@
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterAll, describe, expect, it } from "vitest";
-import type { AnyObject } from "./api.js";
-import { expectLifecycle, expectStatusEndpoint } from "./lifecycle.js";
-import { podSpec } from "./pod-spec.js";
-import { testCluster } from "./test-cluster.js";
+import type { AnyObject } from "./api.ts";
+import { expectLifecycle, expectStatusEndpoint } from "./lifecycle.ts";
+import { podSpec } from "./pod-spec.ts";
+import { testCluster } from "./test-cluster.ts";
 
 /** Pods with an odd index fail with exit code 1. */
 const FAIL_ODD = "exit $((JOB_COMPLETION_INDEX % 2))";

@@ -4,8 +4,8 @@
  */
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 import { expect } from "vitest";
-import { retryUntil } from "../../support/until.js";
-import { type AnyObject, type Api, WAIT_MS } from "./api.js";
+import { retryUntil } from "../../support/until.ts";
+import { type AnyObject, type Api, WAIT_MS } from "./api.ts";
 
 export interface Kind {
   /** Path of the collection: `/apis/apps/v1/namespaces/x/daemonsets`. */

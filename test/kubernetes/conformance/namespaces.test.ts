@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { retryUntil } from "../../support/until.js";
-import { WAIT_MS } from "./api.js";
-import { expectLifecycle, expectStatusEndpoint, replaceCurrent } from "./lifecycle.js";
-import { testCluster } from "./test-cluster.js";
+import { retryUntil } from "../../support/until.ts";
+import { WAIT_MS } from "./api.ts";
+import { expectLifecycle, expectStatusEndpoint, replaceCurrent } from "./lifecycle.ts";
+import { testCluster } from "./test-cluster.ts";
 
 describe.concurrent("namespaces and their limits", () => {
   const cluster = testCluster();

@@ -3,11 +3,11 @@ import { once } from "node:events";
 import type { Endpoints, Pod, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { beforeAll, describe, expect, it } from "vitest";
-import { retryUntil } from "../../support/until.js";
-import { type Method, WAIT_MS } from "./api.js";
-import { expectLifecycle, expectStatusEndpoint, replaceCurrent } from "./lifecycle.js";
-import { PORTS, serverPod } from "./server-pod.js";
-import { testCluster } from "./test-cluster.js";
+import { retryUntil } from "../../support/until.ts";
+import { type Method, WAIT_MS } from "./api.ts";
+import { expectLifecycle, expectStatusEndpoint, replaceCurrent } from "./lifecycle.ts";
+import { PORTS, serverPod } from "./server-pod.ts";
+import { testCluster } from "./test-cluster.ts";
 
 /** Interval after which a datagram is sent again, because it can get lost. */
 const UDP_WAIT_MS = 500;

@@ -1,10 +1,10 @@
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { retryUntil } from "../../support/until.js";
-import { WAIT_MS } from "./api.js";
-import { expectLifecycle, expectStatusEndpoint } from "./lifecycle.js";
-import { podSpec } from "./pod-spec.js";
-import { testCluster } from "./test-cluster.js";
+import { retryUntil } from "../../support/until.ts";
+import { WAIT_MS } from "./api.ts";
+import { expectLifecycle, expectStatusEndpoint } from "./lifecycle.ts";
+import { podSpec } from "./pod-spec.ts";
+import { testCluster } from "./test-cluster.ts";
 
 /** An extended resource of which one node has a single unit. */
 const THING = "example.com/thing";

@@ -1,7 +1,7 @@
 /** One watch of the API server: events in order, and waiting for one of them. */
 import type { IncomingMessage } from "node:http";
 import { createInterface } from "node:readline";
-import type { AnyObject } from "./api.js";
+import type { AnyObject } from "./api.ts";
 
 export interface WatchedEvent {
   readonly type: "ADDED" | "BOOKMARK" | "DELETED" | "ERROR" | "MODIFIED";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { expectLifecycle, expectStatusEndpoint, replaceCurrent } from "./lifecycle.js";
-import { testCluster } from "./test-cluster.js";
+import { expectLifecycle, expectStatusEndpoint, replaceCurrent } from "./lifecycle.ts";
+import { testCluster } from "./test-cluster.ts";
 
 const FLOW_CONTROL = "/apis/flowcontrol.apiserver.k8s.io/v1";
 const condition = {

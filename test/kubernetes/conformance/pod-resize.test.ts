@@ -1,9 +1,9 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { retryUntil } from "../../support/until.js";
-import { WAIT_MS } from "./api.js";
-import { podSpec } from "./pod-spec.js";
-import { testCluster } from "./test-cluster.js";
+import { retryUntil } from "../../support/until.ts";
+import { WAIT_MS } from "./api.ts";
+import { podSpec } from "./pod-spec.ts";
+import { testCluster } from "./test-cluster.ts";
 
 interface ContainerResources {
   readonly requests?: Readonly<Record<string, string>>;

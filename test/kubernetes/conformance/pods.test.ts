@@ -1,10 +1,10 @@
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { findTool } from "../../support/tools.js";
-import { retryUntil } from "../../support/until.js";
-import { WAIT_MS } from "./api.js";
-import { podSpec } from "./pod-spec.js";
-import { testCluster } from "./test-cluster.js";
+import { findTool } from "../../support/tools.ts";
+import { retryUntil } from "../../support/until.ts";
+import { WAIT_MS } from "./api.ts";
+import { podSpec } from "./pod-spec.ts";
+import { testCluster } from "./test-cluster.ts";
 
 const isRoot = process.platform === "linux" && process.getuid?.() === 0;
 

@@ -1,5 +1,5 @@
 /** A pod that returns its name over HTTP and UDP. */
-import { podSpec } from "./pod-spec.js";
+import { podSpec } from "./pod-spec.ts";
 
 /** The pod answers on both ports over TCP, and on the first port over UDP. */
 export const PORTS = { main: 8080, other: 8081 };

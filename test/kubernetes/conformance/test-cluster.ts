@@ -1,8 +1,8 @@
 /** One cluster for all tests of a file. Pods run as processes of this machine. */
 import { type Cluster, type ClusterSettings, startCluster } from "@sagong/orchestrator/testing";
 import { afterAll, beforeAll } from "vitest";
-import { findTool, run } from "../../support/tools.js";
-import { Api } from "./api.js";
+import { findTool, run } from "../../support/tools.ts";
+import { Api } from "./api.ts";
 
 export interface TestCluster {
   readonly api: Api;

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { json } from "node:stream/consumers";
 import { afterAll, beforeAll } from "vitest";
-import { writeSelfSignedCertificate } from "../../support/self-signed.js";
+import { writeSelfSignedCertificate } from "../../support/self-signed.ts";
 
 /**
  * Takes the request of a review and returns the response. The server adds the fields that admission

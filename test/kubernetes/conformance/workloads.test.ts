@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { Api } from "./api.js";
-import { expectLifecycle, expectStatusEndpoint, replaceCurrent } from "./lifecycle.js";
-import { podSpec, workloadSpec } from "./pod-spec.js";
-import { testCluster } from "./test-cluster.js";
+import type { Api } from "./api.ts";
+import { expectLifecycle, expectStatusEndpoint, replaceCurrent } from "./lifecycle.ts";
+import { podSpec, workloadSpec } from "./pod-spec.ts";
+import { testCluster } from "./test-cluster.ts";
 
 const condition = { type: "Checked", status: "True", reason: "Test", message: "by a test" };
 const statusOf = {

@@ -5,7 +5,7 @@
 import { RandomPicker } from "@sagong/base/testing";
 import type { ConnectionFlags } from "@sagong/client/session";
 import { stringify } from "yaml";
-import type { EchoServers } from "./echo-servers.js";
+import type { EchoServers } from "./echo-servers.ts";
 
 export interface KubeconfigSet {
   /** Contents by their paths below the home folder. */

@@ -12,10 +12,10 @@ import { ACCOUNT_FOLDER } from "@sagong/api";
 import { findKubeconfig, RestConnection } from "@sagong/client/rest";
 import { withImpersonation } from "@sagong/client/session";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { TEST_SEED } from "../../support/test-seed.js";
-import { findTool } from "../../support/tools.js";
-import { type EchoServers, startEchoServers } from "./echo-servers.js";
-import { generateSet, type KubeconfigSet } from "./generate-set.js";
+import { TEST_SEED } from "../../support/test-seed.ts";
+import { findTool } from "../../support/tools.ts";
+import { type EchoServers, startEchoServers } from "./echo-servers.ts";
+import { generateSet, type KubeconfigSet } from "./generate-set.ts";
 
 const kubectl = findTool("kubectl");
 const canMount = spawnSync("unshare", ["--mount", "true"]).status === 0;

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { findKubeconfig, KubeconfigError } from "@sagong/client/rest";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { findTool } from "../../support/tools.js";
+import { findTool } from "../../support/tools.ts";
 
 const kubectl = findTool("kubectl");
 

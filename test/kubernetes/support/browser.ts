@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import type { Readable, Writable } from "node:stream";
-import { findTool } from "../../support/tools.js";
+import { findTool } from "../../support/tools.ts";
 
 const FLAGS: readonly string[] = [
   "--headless",

@@ -1,6 +1,6 @@
 /** Draws HTTP/1 requests whose parts do not fit together. Some paths name the pod `talker`. */
 import type { Random } from "@sagong/base";
-import { pick } from "../../support/pick.js";
+import { pick } from "../../support/pick.ts";
 
 const POD = "/api/v1/namespaces/default/pods/talker";
 const AGENT_PATHS = [

@@ -2,10 +2,10 @@
 import type { ChildProcess } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { freePorts } from "@sagong/base/testing";
-import { writeSelfSignedCertificate } from "../../support/self-signed.js";
-import { findTool, run } from "../../support/tools.js";
-import { retryUntil } from "../../support/until.js";
-import { spawnDaemon } from "../../support/spawn-daemon.js";
+import { writeSelfSignedCertificate } from "../../support/self-signed.ts";
+import { findTool, run } from "../../support/tools.ts";
+import { retryUntil } from "../../support/until.ts";
+import { spawnDaemon } from "../../support/spawn-daemon.ts";
 
 const LIMIT_MS = 60_000;
 

@@ -5,9 +5,9 @@ import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { removeTreeSync } from "@sagong/base/real";
-import { type Lan, type Machine, openLan } from "../../support/machines.js";
-import { findTool } from "../../support/tools.js";
-import { retryUntil } from "../../support/until.js";
+import { type Lan, type Machine, openLan } from "../../support/machines.ts";
+import { findTool } from "../../support/tools.ts";
+import { retryUntil } from "../../support/until.ts";
 
 const PROGRAM = fileURLToPath(new URL("../../../packages/cli/bin/sagong.mjs", import.meta.url));
 /** The command line of `sagong`. */

@@ -6,7 +6,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { errorText } from "@sagong/base";
 import { type ClusterClient, connectCluster } from "@sagong/orchestrator/client";
-import { findTool, run } from "../../support/tools.js";
+import { findTool, run } from "../../support/tools.ts";
 
 /** Pauses between writes, so that the control planes get enough CPU time. */
 const PAUSE_MS = { client: 100, kubectl: 1_000 } as const;

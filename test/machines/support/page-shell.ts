@@ -11,8 +11,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { removeTreeSync } from "@sagong/base/real";
 import { freePorts } from "@sagong/base/testing";
-import { repositoryRoot } from "../../support/repository-root.js";
-import { isAsExpected } from "../../support/scenario.js";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import { isAsExpected } from "../../support/scenario.ts";
 
 export interface PageStep {
   readonly code: string;

@@ -10,7 +10,7 @@ import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { freePorts } from "@sagong/base/testing";
 import { ApiBalancer, isServerReady, SERVER_NAME } from "@sagong/network/balancer";
-import { retryUntil } from "../../support/until.js";
+import { retryUntil } from "../../support/until.ts";
 
 export const API_CLIENTS: readonly string[] = ["controller-manager", "scheduler", "node"];
 

@@ -7,8 +7,8 @@ import { cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { findExecutable, toolFolders } from "@sagong/base/real";
 import { writeShellRoot } from "@sagong/node/testing";
-import { copyPrograms } from "../../support/debian-images.js";
-import { Machine } from "../../support/machines.js";
+import { copyPrograms } from "../../support/debian-images.ts";
+import { Machine } from "../../support/machines.ts";
 
 export const BASE_IMAGE = "localhost/base";
 /** Programs that busybox lacks, or has with too few flags. */

@@ -3,8 +3,8 @@ import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { repositoryRoot } from "../../support/repository-root.js";
-import { KIT, PASSED, type RunName } from "./guest-names.js";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import { KIT, PASSED, type RunName } from "./guest-names.ts";
 
 const MEMORY_MIB = 3_072;
 const KIT_DISK_SIZE = "2G";

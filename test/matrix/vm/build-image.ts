@@ -3,8 +3,8 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { repositoryRoot } from "../../support/repository-root.js";
-import { KIT, USER } from "./guest-names.js";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import { KIT, USER } from "./guest-names.ts";
 
 const SUITE = "bookworm";
 const PACKAGES = [

@@ -5,16 +5,16 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import type { Machine } from "../../support/machines.js";
-import { writeSelfSignedCertificate } from "../../support/self-signed.js";
+import type { Machine } from "../../support/machines.ts";
+import { writeSelfSignedCertificate } from "../../support/self-signed.ts";
 import {
   IMAGE_PATH,
   portCheckCommand,
   REGISTRY_NAME,
   REGISTRY_PORT,
   startDaemon,
-} from "../outside.js";
-import { eventually, expectNoLeftovers, type ScenarioContext, exercisePods } from "../scenario.js";
+} from "../outside.ts";
+import { eventually, expectNoLeftovers, type ScenarioContext, exercisePods } from "../scenario.ts";
 
 const DISK = "/srv/data";
 const DATA_DIR = `${DISK}/sagong`;

@@ -1,11 +1,11 @@
 /** Checks of a running cluster that need a whole system: systemd-resolved and control groups of version 2. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import type { Machine } from "../../support/machines.js";
-import { pod } from "../app-objects.js";
-import { portCheckCommand, OUTSIDE_ADDRESS, startDaemon } from "../outside.js";
-import { REGISTRY, type ScenarioContext, WAIT_MS } from "../scenario.js";
-import type { Shell } from "../shell.js";
+import type { Machine } from "../../support/machines.ts";
+import { pod } from "../app-objects.ts";
+import { portCheckCommand, OUTSIDE_ADDRESS, startDaemon } from "../outside.ts";
+import { REGISTRY, type ScenarioContext, WAIT_MS } from "../scenario.ts";
+import type { Shell } from "../shell.ts";
 
 /** A name that only the DNS server of the outside knows. */
 const FOREIGN = { name: "shop.example.com", address: "203.0.113.5" } as const;

@@ -4,12 +4,12 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { uptime } from "node:os";
 import { createInterface } from "node:readline";
-import { openExternalNetwork } from "../outside.js";
-import { prepareMachine, variablesOf } from "../prepare-machine.js";
-import { selectRows } from "../rows.js";
-import { IMAGE, runScenario, type ScenarioContext } from "../scenario.js";
-import { Shell } from "../shell.js";
-import { checkService } from "./check-service.js";
+import { openExternalNetwork } from "../outside.ts";
+import { prepareMachine, variablesOf } from "../prepare-machine.ts";
+import { selectRows } from "../rows.ts";
+import { IMAGE, runScenario, type ScenarioContext } from "../scenario.ts";
+import { Shell } from "../shell.ts";
+import { checkService } from "./check-service.ts";
 import {
   checkConfinedPasta,
   checkDoctor,
@@ -17,8 +17,8 @@ import {
   checkPodDns,
   limitedPod,
   useOutsideDns,
-} from "./check-system.js";
-import { isRunName, KIT, PASSED, RUNS, USER } from "./guest-names.js";
+} from "./check-system.ts";
+import { isRunName, KIT, PASSED, RUNS, USER } from "./guest-names.ts";
 
 try {
   await runChecks(process.env["MATRIX_RUN"] ?? "");

@@ -8,7 +8,7 @@
  */
 import { execFileSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
-import type { AcmeAnswer } from "./boulder-challenges.js";
+import type { AcmeAnswer } from "./boulder-challenges.ts";
 
 export interface BoulderCertificate {
   readonly id: string;

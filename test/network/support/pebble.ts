@@ -12,9 +12,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
 import { vi } from "vitest";
-import { BoulderChallenges } from "./boulder-challenges.js";
-import type { BoulderOrders } from "./boulder-orders.js";
-import { spawnDaemon } from "../../support/spawn-daemon.js";
+import { BoulderChallenges } from "./boulder-challenges.ts";
+import type { BoulderOrders } from "./boulder-orders.ts";
+import { spawnDaemon } from "../../support/spawn-daemon.ts";
 
 export interface Pebble {
   /** The keys `server` and `ca` for configmap/acme. */

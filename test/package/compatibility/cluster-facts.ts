@@ -1,12 +1,12 @@
 /** Starts a version's cluster as a user would, and notes its ports, routes, MCP tools and exit codes. Needs Linux. */
 import assert from "node:assert/strict";
-import { LocalCluster } from "../../support/local-cluster.js";
-import { retryUntil } from "../../support/until.js";
-import { exitFacts } from "./exit-facts.js";
-import type { Fact } from "./facts.js";
-import { mcpFacts } from "./mcp-facts.js";
-import { ALL_ROUTES, BASIC_ROUTES, grpcFacts, readListeningPorts, Prober } from "./port-facts.js";
-import type { Version } from "./versions.js";
+import { LocalCluster } from "../../support/local-cluster.ts";
+import { retryUntil } from "../../support/until.ts";
+import { exitFacts } from "./exit-facts.ts";
+import type { Fact } from "./facts.ts";
+import { mcpFacts } from "./mcp-facts.ts";
+import { ALL_ROUTES, BASIC_ROUTES, grpcFacts, readListeningPorts, Prober } from "./port-facts.ts";
+import type { Version } from "./versions.ts";
 
 const OFFSET = 1_000;
 const WAIT_MS = 30_000;

@@ -1,7 +1,7 @@
 /** Reads the commands and flags of a version from its help texts. */
 import { parseDurationMs } from "@sagong/base";
-import type { Fact } from "./facts.js";
-import type { Version } from "./versions.js";
+import type { Fact } from "./facts.ts";
+import type { Version } from "./versions.ts";
 
 /** A line of a list of commands: names and aliases, and then the description. */
 const COMMAND_LINE = /^ {2}([a-z][-\w]*(?:(?: |, |\|)[a-z][-\w]*)*)(?: [<[]\S+)* {2,}\S/gm;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { findBreakingTypeChanges } from "./compare-types.js";
-import type { TypeGraph, TypeNode } from "./type-graph.js";
+import { findBreakingTypeChanges } from "./compare-types.ts";
+import type { TypeGraph, TypeNode } from "./type-graph.ts";
 
 type Members = Readonly<Record<string, TypeNode>>;
 

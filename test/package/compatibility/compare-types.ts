@@ -8,7 +8,7 @@ import {
   type SignatureNode,
   type TypeGraph,
   type TypeNode,
-} from "./type-graph.js";
+} from "./type-graph.ts";
 
 /**
  * `gives`: the program passes such values to Sagong. `gets`: the program receives such values.

@@ -3,9 +3,9 @@
  * JSON output.
  */
 import { writeFileSync } from "node:fs";
-import type { LocalCluster } from "../../support/local-cluster.js";
-import { type Fact, jsonFacts } from "./facts.js";
-import type { Version } from "./versions.js";
+import type { LocalCluster } from "../../support/local-cluster.ts";
+import { type Fact, jsonFacts } from "./facts.ts";
+import type { Version } from "./versions.ts";
 
 const configMap = (value: string): object => ({
   apiVersion: "v1",

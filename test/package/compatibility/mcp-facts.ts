@@ -1,8 +1,8 @@
 /** Records the tools of `sagong mcp`: their arguments, and the fields of their answers. */
-import type { LocalCluster } from "../../support/local-cluster.js";
-import { type Agent, connectAgent } from "../../support/mcp-agent.js";
-import { type Fact, jsonFacts } from "./facts.js";
-import type { Version } from "./versions.js";
+import type { LocalCluster } from "../../support/local-cluster.ts";
+import { type Agent, connectAgent } from "../../support/mcp-agent.ts";
+import { type Fact, jsonFacts } from "./facts.ts";
+import type { Version } from "./versions.ts";
 
 const MANIFEST = "{apiVersion: v1, kind: ConfigMap, metadata: {name: kept}, data: {value: agent}}";
 

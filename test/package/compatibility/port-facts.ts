@@ -3,9 +3,9 @@ import { readdirSync, readFileSync } from "node:fs";
 import { type IncomingMessage, request as plainRequest } from "node:http";
 import { request as secureRequest } from "node:https";
 import { text } from "node:stream/consumers";
-import { RawGrpcConnection } from "../../support/raw-grpc.js";
-import { repositoryRoot } from "../../support/repository-root.js";
-import { type Fact, jsonFacts } from "./facts.js";
+import { RawGrpcConnection } from "../../support/raw-grpc.ts";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import { type Fact, jsonFacts } from "./facts.ts";
 
 type Route = readonly [path: string, body?: object];
 

@@ -2,9 +2,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as ts from "typescript/sync";
-import { repositoryRoot } from "../../support/repository-root.js";
-import type { Shape, SignatureNode, TypeGraph, TypeNode } from "./type-graph.js";
-import { COMPUTED } from "./type-graph.js";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import type { Shape, SignatureNode, TypeGraph, TypeNode } from "./type-graph.ts";
+import { COMPUTED } from "./type-graph.ts";
 
 /** `root` has the sources of a version, with its packages linked in `node_modules/@sagong`. */
 export function readTypes(root: string): TypeGraph {

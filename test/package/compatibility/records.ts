@@ -1,8 +1,8 @@
 /** The files in `released/`, which `npm run verify -- record-release` writes. They never change afterwards. */
 import { readFileSync, writeFileSync } from "node:fs";
-import { repositoryRoot } from "../../support/repository-root.js";
-import { type Facts, factsText, parseFacts } from "./facts.js";
-import type { TypeGraph } from "./type-graph.js";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import { type Facts, factsText, parseFacts } from "./facts.ts";
+import type { TypeGraph } from "./type-graph.ts";
 
 export interface ReleaseRecord {
   readonly types: TypeGraph;

@@ -1,6 +1,6 @@
 /** The two kinds of versions whose interface is read: a release, and this clone. */
-import { repositoryRoot } from "../../support/repository-root.js";
-import { type Outcome, run } from "../../support/tools.js";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import { type Outcome, run } from "../../support/tools.ts";
 
 export interface Version {
   /** The file `bin/sagong.mjs`. */

@@ -4,12 +4,12 @@ import { createHash } from "node:crypto";
 import { mkdtempSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { SAGONG_VERSION } from "@sagong/base";
-import { findArchiveNode } from "../../support/archive-node.js";
-import { LocalCluster, type SagongProgram } from "../../support/local-cluster.js";
-import { runMainJob, startOnFreePorts } from "../../support/main-job.js";
-import { repositoryRoot } from "../../support/repository-root.js";
-import { run, type RunOptions } from "../../support/tools.js";
-import { FreshInstall } from "./stranger.js";
+import { findArchiveNode } from "../../support/archive-node.ts";
+import { LocalCluster, type SagongProgram } from "../../support/local-cluster.ts";
+import { runMainJob, startOnFreePorts } from "../../support/main-job.ts";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import { run, type RunOptions } from "../../support/tools.ts";
+import { FreshInstall } from "./stranger.ts";
 
 interface Artifacts {
   /** Folder with the files of `npm run release`. */

@@ -2,9 +2,9 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
-import { findArchiveNode } from "../../support/archive-node.js";
-import { copyPrograms } from "../../support/debian-images.js";
-import { type Outcome, run } from "../../support/tools.js";
+import { findArchiveNode } from "../../support/archive-node.ts";
+import { copyPrograms } from "../../support/debian-images.ts";
+import { type Outcome, run } from "../../support/tools.ts";
 
 const ENTER = `ip link set lo up && mount --bind "$0" "$0" && mount -t proc proc "$0/proc" &&
   mount --rbind /dev "$0/dev" && exec chroot "$0" /bin/env -i PATH=/usr/local/bin:/bin HOME=/root sh -ec "$1"`;

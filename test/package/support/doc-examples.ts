@@ -19,8 +19,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { removeTreeSync } from "@sagong/base/real";
-import { repositoryRoot } from "../../support/repository-root.js";
-import { run } from "../../support/tools.js";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import { run } from "../../support/tools.ts";
 
 export interface DocExample {
   /**

@@ -3,8 +3,8 @@ import { cpSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { expect } from "vitest";
-import { repositoryRoot } from "../../support/repository-root.js";
-import type { FreshInstall } from "./stranger.js";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import type { FreshInstall } from "./stranger.ts";
 
 export const SEED: number = Number(process.env["TEST_SEED"] ?? 1);
 

@@ -1,5 +1,5 @@
-import { repositoryRoot } from "../../support/repository-root.js";
-import { run } from "../../support/tools.js";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import { run } from "../../support/tools.ts";
 
 /** Packing compiles and bundles, while other tests run. */
 export const PACK_LIMIT_MS = 300_000;

@@ -5,7 +5,7 @@
  */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { repositoryRoot } from "../../support/repository-root.js";
+import { repositoryRoot } from "../../support/repository-root.ts";
 
 /**
  * Path of a release's folder; undefined if it is neither beside the clone nor in a folder above it.

@@ -1,8 +1,8 @@
 /** Runs the examples of docs/develop/testing.md with their test runners in a user's project. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { repositoryRoot } from "../../support/repository-root.js";
-import type { FreshInstall } from "./stranger.js";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import type { FreshInstall } from "./stranger.ts";
 
 const LIMIT_MS = 120_000;
 /** The runners' own timeout, 5 s, is too short for a cluster on a busy machine. */

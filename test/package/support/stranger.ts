@@ -6,8 +6,8 @@ import { mkdirSync, mkdtempSync, readdirSync, realpathSync, writeFileSync } from
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { removeTreeSync } from "@sagong/base/real";
-import type { SagongProgram } from "../../support/local-cluster.js";
-import { type Outcome, run } from "../../support/tools.js";
+import type { SagongProgram } from "../../support/local-cluster.ts";
+import { type Outcome, run } from "../../support/tools.ts";
 
 /** An installation from a git URL builds the package, while other tests run. */
 const INSTALL_LIMIT_MS = 400_000;

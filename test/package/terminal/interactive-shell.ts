@@ -4,8 +4,8 @@
  */
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
-import { retryUntil } from "../../support/until.js";
-import type { TerminalRun } from "./pseudo-terminal.js";
+import { retryUntil } from "../../support/until.ts";
+import type { TerminalRun } from "./pseudo-terminal.ts";
 
 /** The line editors are off, because they draw a prompt more than once. */
 const SHELLS = {

@@ -1,7 +1,7 @@
 /** The first part of a run in drawn conditions has no fault. Nothing may go wrong in it. */
 import { checkNoFailures, type Traffic, type Violation } from "@sagong/robustness";
-import type { ChaosCluster } from "./cluster.js";
-import { interruptibleWait } from "./interruptible-wait.js";
+import type { ChaosCluster } from "./cluster.ts";
+import { interruptibleWait } from "./interruptible-wait.ts";
 
 const CALM_MS = 25_000;
 /** A request of the last seconds may still wait for its answer. Clients give up after 9 s. */

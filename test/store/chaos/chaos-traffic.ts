@@ -13,8 +13,8 @@ import {
   TRAFFIC_PROFILES,
   type TrafficProfile,
 } from "@sagong/robustness";
-import type { ChaosCluster } from "./cluster.js";
-import type { ChaosMember } from "./member.js";
+import type { ChaosCluster } from "./cluster.ts";
+import type { ChaosMember } from "./member.ts";
 
 const KV_CLIENTS_PER_MEMBER = 4;
 const COMPACTION_MS = 10_000;

@@ -15,8 +15,8 @@ import {
   type Violation,
 } from "@sagong/robustness";
 import type { Channel } from "@sagong/rpc";
-import { retryUntil } from "../../support/until.js";
-import type { ChaosCluster } from "./cluster.js";
+import { retryUntil } from "../../support/until.ts";
+import type { ChaosCluster } from "./cluster.ts";
 
 type UnsettledPeriods = NonNullable<LeaseBounds["unsettled"]>;
 

@@ -7,12 +7,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import { MaintenanceService, StatusRequest } from "@sagong/kv/testing";
 import type { Conditions } from "@sagong/robustness";
 import { type Channel, createChannel } from "@sagong/rpc";
-import type { Flags } from "../../support/store-process.js";
-import { ChaosMember, type ChaosMemberOptions } from "./member.js";
-import { ChaosNetwork } from "./network.js";
-import { PeerProxy } from "./peer-proxy.js";
-import { MemoryGroup } from "./surroundings/memory-group.js";
-import { buildFaultLibrary } from "./surroundings/surroundings.js";
+import type { Flags } from "../../support/store-process.ts";
+import { ChaosMember, type ChaosMemberOptions } from "./member.ts";
+import { ChaosNetwork } from "./network.ts";
+import { PeerProxy } from "./peer-proxy.ts";
+import { MemoryGroup } from "./surroundings/memory-group.ts";
+import { buildFaultLibrary } from "./surroundings/surroundings.ts";
 
 const LEADER_POLL_MS = 50;
 const STATUS_TIMEOUT_MS = 1_000;

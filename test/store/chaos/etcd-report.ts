@@ -8,7 +8,7 @@ import {
   toEtcdOperations,
   toEtcdWatch,
 } from "@sagong/robustness";
-import type { ChaosCluster } from "./cluster.js";
+import type { ChaosCluster } from "./cluster.ts";
 
 const WAL_PATH = "server-all/member/wal/0000000000000000-0000000000000000.wal";
 

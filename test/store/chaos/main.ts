@@ -9,11 +9,11 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { errorText, seededRandom } from "@sagong/base";
 import { describeConditions, drawConditions, renderHtml } from "@sagong/robustness";
-import { EtcdReport } from "./etcd-report.js";
-import { describeCatalogue, selectFaults } from "./faults/all-faults.js";
-import { streamProgress } from "./progress.js";
-import { historyLines, recordedRun, reportText, summaryOf } from "./report.js";
-import { type ChaosOptions, type ChaosResult, runChaos } from "./run.js";
+import { EtcdReport } from "./etcd-report.ts";
+import { describeCatalogue, selectFaults } from "./faults/all-faults.ts";
+import { streamProgress } from "./progress.ts";
+import { historyLines, recordedRun, reportText, summaryOf } from "./report.ts";
+import { type ChaosOptions, type ChaosResult, runChaos } from "./run.ts";
 
 interface Flags {
   readonly minutes: number;

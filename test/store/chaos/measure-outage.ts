@@ -1,8 +1,8 @@
 /** Measures how long members acknowledge no write while a fault lasts. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { KvRequest, Traffic } from "@sagong/robustness";
-import type { ChaosCluster } from "./cluster.js";
-import type { ChaosMember } from "./member.js";
+import type { ChaosCluster } from "./cluster.ts";
+import type { ChaosMember } from "./member.ts";
 
 export interface OutageOptions extends Pick<Traffic, "recorder"> {
   readonly cluster: ChaosCluster;

@@ -25,13 +25,13 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import type { Random } from "@sagong/base";
-import { type Flags, LISTENING, StoreProcess } from "../../support/store-process.js";
-import { retryUntil } from "../../support/until.js";
-import type { ChaosNetwork } from "./network.js";
-import type { MemoryGroup } from "./surroundings/memory-group.js";
-import { losePower, type PowerLoss } from "./surroundings/power-loss.js";
-import { type DiskSpeed, SystemFaultControl } from "./surroundings/surroundings.js";
-import { type Cause, findCausingFault, type InjectedFault } from "./trouble.js";
+import { type Flags, LISTENING, StoreProcess } from "../../support/store-process.ts";
+import { retryUntil } from "../../support/until.ts";
+import type { ChaosNetwork } from "./network.ts";
+import type { MemoryGroup } from "./surroundings/memory-group.ts";
+import { losePower, type PowerLoss } from "./surroundings/power-loss.ts";
+import { type DiskSpeed, SystemFaultControl } from "./surroundings/surroundings.ts";
+import { type Cause, findCausingFault, type InjectedFault } from "./trouble.ts";
 
 /**
  * Timeout until a member is ready. A single member of a cluster is never ready; with a majority it

@@ -1,9 +1,9 @@
 /** Polls the status of the members and records each change. */
 import type { TraceRole } from "@sagong/robustness";
-import type { ChaosCluster } from "./cluster.js";
-import type { ChaosMember } from "./member.js";
-import type { RunLog } from "./run-log.js";
-import { interruptibleWait } from "./interruptible-wait.js";
+import type { ChaosCluster } from "./cluster.ts";
+import type { ChaosMember } from "./member.ts";
+import type { RunLog } from "./run-log.ts";
+import { interruptibleWait } from "./interruptible-wait.ts";
 
 const POLL_MS = 250;
 

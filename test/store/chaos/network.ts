@@ -13,7 +13,7 @@
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
-import { compileC } from "./surroundings/compile-c.js";
+import { compileC } from "./surroundings/compile-c.ts";
 
 const PREFIX = "10.77.0";
 const CLIENTS_ADDRESS = `${PREFIX}.254`;

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { freePorts } from "@sagong/base/testing";
 import { afterEach, describe, expect, it } from "vitest";
-import { type Addresses, PeerProxy } from "./peer-proxy.js";
+import { type Addresses, PeerProxy } from "./peer-proxy.ts";
 
 const DELAY_MS = 150;
 const ends: (() => void | Promise<void>)[] = [];

@@ -10,7 +10,7 @@
  */
 import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
-import type { ChaosNetwork } from "./network.js";
+import type { ChaosNetwork } from "./network.ts";
 
 /** Properties of one direction of a link. */
 export interface LinkQuality {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type ProgressStream, streamProgress } from "./progress.js";
+import { type ProgressStream, streamProgress } from "./progress.ts";
 
 function captureStream(
   isTTY: boolean,

@@ -1,7 +1,7 @@
 /** The result of a run for people and for programs. */
 import { compareText } from "@sagong/base";
 import { type History, type Operation, type RecordedRun, renderTable } from "@sagong/robustness";
-import type { ChaosResult } from "./run.js";
+import type { ChaosResult } from "./run.ts";
 
 const VIOLATIONS_SHOWN = 20;
 

@@ -1,6 +1,6 @@
 /** Records the events and violations of a run for the reports, and prints them as progress. */
 import type { TraceEvent, Violation } from "@sagong/robustness";
-import type { Progress } from "./progress.js";
+import type { Progress } from "./progress.ts";
 
 /** Maximum number of violations that are printed. Further violations are only counted. */
 const VIOLATIONS_TOLD_MAX = 20;

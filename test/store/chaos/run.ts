@@ -21,19 +21,19 @@ import {
   type Violation,
   writeMs,
 } from "@sagong/robustness";
-import { checkCalm } from "./calm.js";
-import { chaosTraffic, makeFirstWrite, probeMembers } from "./chaos-traffic.js";
-import { checkChaosHistory, readFinalStates } from "./checks.js";
-import { ChaosCluster } from "./cluster.js";
-import type { EtcdReport } from "./etcd-report.js";
-import { Deck } from "./faults/deck.js";
-import { type ChaosFault, faultName, type FaultContext } from "./faults/fault.js";
-import { interruptibleWait } from "./interruptible-wait.js";
-import { measureOutage } from "./measure-outage.js";
-import type { ChaosMember } from "./member.js";
-import { Monitor } from "./monitor.js";
-import type { Progress } from "./progress.js";
-import { RunLog } from "./run-log.js";
+import { checkCalm } from "./calm.ts";
+import { chaosTraffic, makeFirstWrite, probeMembers } from "./chaos-traffic.ts";
+import { checkChaosHistory, readFinalStates } from "./checks.ts";
+import { ChaosCluster } from "./cluster.ts";
+import type { EtcdReport } from "./etcd-report.ts";
+import { Deck } from "./faults/deck.ts";
+import { type ChaosFault, faultName, type FaultContext } from "./faults/fault.ts";
+import { interruptibleWait } from "./interruptible-wait.ts";
+import { measureOutage } from "./measure-outage.ts";
+import type { ChaosMember } from "./member.ts";
+import { Monitor } from "./monitor.ts";
+import type { Progress } from "./progress.ts";
+import { RunLog } from "./run-log.ts";
 
 /** Much longer than necessary, for busy machines. The longest measured time is reported. */
 const PROGRESS_LIMIT_MS = 30_000;

@@ -5,7 +5,7 @@ import {
   lastLogMessage,
   type MemberExit,
   type InjectedFault,
-} from "./trouble.js";
+} from "./trouble.ts";
 
 const WRITE_FAILED =
   "12:00 ERROR member stops itself\n" +

@@ -4,11 +4,11 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { bytesNeededToResume, randomBelow } from "@sagong/base";
-import { MIB } from "./loop-disk.js";
-import { type Activity, BEGIN_PHASE, isMerging, type Scene } from "./phases.js";
-import { pick } from "../../support/pick.js";
-import type { Plan } from "./plan.js";
-import { isNoSpace } from "./writer.js";
+import { MIB } from "./loop-disk.ts";
+import { type Activity, BEGIN_PHASE, isMerging, type Scene } from "./phases.ts";
+import { pick } from "../../support/pick.ts";
+import type { Plan } from "./plan.ts";
+import { isNoSpace } from "./writer.ts";
 
 export interface Trial extends Scene {
   /** The current step, for the report of a failure. */

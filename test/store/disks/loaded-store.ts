@@ -6,11 +6,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { encodeUtf8, prefixEnd, seededRandom } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
-import type { StoreProcess } from "../../support/store-process.js";
-import { retryUntil } from "../../support/until.js";
-import { MIB } from "./loop-disk.js";
-import type { Plan } from "./plan.js";
-import { isNoSpace, PATIENTLY, Writer } from "./writer.js";
+import type { StoreProcess } from "../../support/store-process.ts";
+import { retryUntil } from "../../support/until.ts";
+import { MIB } from "./loop-disk.ts";
+import type { Plan } from "./plan.ts";
+import { isNoSpace, PATIENTLY, Writer } from "./writer.ts";
 
 const LIMIT_MS = 45_000;
 const POLL_MS = 200;

@@ -6,9 +6,9 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, realpathSync, rmSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import type { DiskReserve } from "@sagong/base";
-import { emptyDisk, fillDisk } from "../../support/small-disk.js";
-import { run } from "../../support/tools.js";
-import { missingForChaos } from "../chaos/requirements.js";
+import { emptyDisk, fillDisk } from "../../support/small-disk.ts";
+import { run } from "../../support/tools.ts";
+import { missingForChaos } from "../chaos/requirements.ts";
 
 export type FileSystem = "ext4" | "xfs";
 

@@ -7,14 +7,14 @@ import { appendFileSync, existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { randomBelow } from "@sagong/base";
 import { removeTreeSync } from "@sagong/base/real";
-import { SAGONG } from "../../support/sagong-program.js";
-import { spawnDaemon } from "../../support/spawn-daemon.js";
-import type { StoreProcess } from "../../support/store-process.js";
-import { findRelease } from "../../support/tools.js";
-import type { LoadedStore } from "./loaded-store.js";
-import { execute, type LoopDisk, MIB } from "./loop-disk.js";
-import { pick } from "../../support/pick.js";
-import type { Phase, Plan } from "./plan.js";
+import { SAGONG } from "../../support/sagong-program.ts";
+import { spawnDaemon } from "../../support/spawn-daemon.ts";
+import type { StoreProcess } from "../../support/store-process.ts";
+import { findRelease } from "../../support/tools.ts";
+import type { LoadedStore } from "./loaded-store.ts";
+import { execute, type LoopDisk, MIB } from "./loop-disk.ts";
+import { pick } from "../../support/pick.ts";
+import type { Phase, Plan } from "./plan.ts";
 
 export interface Scene {
   readonly plan: Plan;

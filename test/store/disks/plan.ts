@@ -1,8 +1,8 @@
 /** Derives a trial from its seed. Consecutive seeds cover each aim on each file system. */
 import { type Random, seededRandom } from "@sagong/base";
-import { pick } from "../../support/pick.js";
-import { type FileSystem, MIB } from "./loop-disk.js";
-import type { LoadShape } from "./writer.js";
+import { pick } from "../../support/pick.ts";
+import { type FileSystem, MIB } from "./loop-disk.ts";
+import type { LoadShape } from "./writer.ts";
 
 const PHASES = ["merge", "snapshot", "migration", "restore", "load"] as const;
 

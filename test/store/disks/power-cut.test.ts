@@ -1,9 +1,9 @@
 /** One short run of `npm run verify -- disks`. */
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { repositoryRoot } from "../../support/repository-root.js";
-import { run } from "../../support/tools.js";
-import { missingForDisks } from "./loop-disk.js";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import { run } from "../../support/tools.ts";
+import { missingForDisks } from "./loop-disk.ts";
 
 const LIMIT_MS = 300_000;
 

@@ -6,12 +6,12 @@ import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { errorText } from "@sagong/base";
 import { removeTreeSync } from "@sagong/base/real";
-import { unmountDisk } from "../../support/small-disk.js";
-import { storeCluster } from "../../support/store-process.js";
-import { RUN_FAULT, type Trial } from "./faults.js";
-import { LoadedStore } from "./loaded-store.js";
-import { execute, LoopDisk, MIB } from "./loop-disk.js";
-import { type Plan, planTrial } from "./plan.js";
+import { unmountDisk } from "../../support/small-disk.ts";
+import { storeCluster } from "../../support/store-process.ts";
+import { RUN_FAULT, type Trial } from "./faults.ts";
+import { LoadedStore } from "./loaded-store.ts";
+import { execute, LoopDisk, MIB } from "./loop-disk.ts";
+import { type Plan, planTrial } from "./plan.ts";
 
 export interface TrialOptions {
   /** An empty folder for the images. */

@@ -7,9 +7,9 @@
 import { AuthService, Permission, PermissionType, UserAddOptions } from "@sagong/kv/testing";
 import * as fc from "fast-check";
 import type { Arbitrary } from "fast-check";
-import type { KeySet } from "./key-sets.js";
-import { arbitraryKeyRange } from "./kv-steps.js";
-import { callStep, type CallStep, PASSWORD } from "./step.js";
+import type { KeySet } from "./key-sets.ts";
+import { arbitraryKeyRange } from "./kv-steps.ts";
+import { callStep, type CallStep, PASSWORD } from "./step.ts";
 
 const USERS = ["alice", "bob"] as const;
 const ROLES = ["reader", "writer"] as const;

@@ -13,10 +13,10 @@ import { createEtcdClient } from "@sagong/kv/client";
 import { KvService, MaintenanceService, SnapshotRequest } from "@sagong/kv/testing";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { retryUntil } from "../../support/until.js";
-import type { ServerPair } from "./pair.js";
-import { EVERYTHING, type OracleServer, ROOT } from "./server.js";
-import { PASSWORD } from "./step.js";
+import { retryUntil } from "../../support/until.ts";
+import type { ServerPair } from "./pair.ts";
+import { EVERYTHING, type OracleServer, ROOT } from "./server.ts";
+import { PASSWORD } from "./step.ts";
 
 const LIMIT_MS = 60_000;
 /** Longer than any program, so that a restore needs the recorded changes. */

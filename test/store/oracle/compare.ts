@@ -3,10 +3,10 @@
  * possible. It is reported with the flags to run it again.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import type { ServerPair } from "./pair.js";
-import { ProgramGenerator } from "./programs.js";
-import { type Outcome, runProgram } from "./run-program.js";
-import { type Rebuild, type Step, stepText } from "./step.js";
+import type { ServerPair } from "./pair.ts";
+import { ProgramGenerator } from "./programs.ts";
+import { type Outcome, runProgram } from "./run-program.ts";
+import { type Rebuild, type Step, stepText } from "./step.ts";
 
 /** Much longer than the longest program needs on a busy machine. */
 const PROGRAM_LIMIT_MS = 180_000;

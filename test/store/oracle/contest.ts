@@ -15,8 +15,8 @@ import {
   LockService,
 } from "@sagong/kv/testing";
 import type { CallOptions, Channel } from "@sagong/rpc";
-import { retryUntil } from "../../support/until.js";
-import { answerOf, type CallStep } from "./step.js";
+import { retryUntil } from "../../support/until.ts";
+import { answerOf, type CallStep } from "./step.ts";
 
 /** Time after which an answer counts as missing on both servers. */
 const LIMIT_MS = 10_000;

@@ -1,4 +1,4 @@
-import { differingParts, valueText } from "./step.js";
+import { differingParts, valueText } from "./step.ts";
 
 /** Maximum number of reported differences in one answer, and the length of each value. */
 const DIFFERENCES_MAX = 10;

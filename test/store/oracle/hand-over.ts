@@ -5,10 +5,10 @@
 import { ClusterService, KvService, MaintenanceService } from "@sagong/kv/testing";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { StoreProcess } from "../../support/store-process.js";
-import { retryUntil } from "../../support/until.js";
-import { LOG_ENTRIES } from "./our-store.js";
-import type { ServerPair } from "./pair.js";
+import type { StoreProcess } from "../../support/store-process.ts";
+import { retryUntil } from "../../support/until.ts";
+import { LOG_ENTRIES } from "./our-store.ts";
+import type { ServerPair } from "./pair.ts";
 
 const LIMIT_MS = 60_000;
 /** Distance between the damaged bytes in each database file. */

@@ -30,9 +30,9 @@ import {
 } from "@sagong/kv/testing";
 import * as fc from "fast-check";
 import type { Arbitrary } from "fast-check";
-import type { KeySet } from "./key-sets.js";
-import { FIRST_DRAWN_LEASE } from "./names.js";
-import { callStep, type CallStep, PRESENT_REVISION } from "./step.js";
+import type { KeySet } from "./key-sets.ts";
+import { FIRST_DRAWN_LEASE } from "./names.ts";
+import { callStep, type CallStep, PRESENT_REVISION } from "./step.ts";
 
 const VALUES = ["", "1", "2", "a longer value"] as const;
 const FUTURE_REVISIONS = 3;

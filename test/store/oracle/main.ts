@@ -4,10 +4,10 @@
  */
 import { errorText } from "@sagong/base";
 import { parseArgs } from "node:util";
-import { findTool } from "../../support/tools.js";
-import { type CompareOptions, compareServers, type Totals } from "./compare.js";
-import { type ServerPair, startPair } from "./pair.js";
-import { REBUILDS } from "./step.js";
+import { findTool } from "../../support/tools.ts";
+import { type CompareOptions, compareServers, type Totals } from "./compare.ts";
+import { type ServerPair, startPair } from "./pair.ts";
+import { REBUILDS } from "./step.ts";
 
 const PROGRAMS_DEFAULT = 200;
 const PROGRESS_MS = 30_000;

@@ -17,8 +17,8 @@ import { HealthService, type MethodDescriptor } from "@sagong/rpc";
 import * as fc from "fast-check";
 import type { Arbitrary } from "fast-check";
 import { createHash } from "node:crypto";
-import { aLease, aRevision } from "./kv-steps.js";
-import { callStep, type CallStep } from "./step.js";
+import { aLease, aRevision } from "./kv-steps.ts";
+import { callStep, type CallStep } from "./step.ts";
 
 const maintenance = MaintenanceService.methods;
 const HASH_BYTES = 32;

@@ -7,8 +7,8 @@ import { ClusterService, type Member } from "@sagong/kv/testing";
 import type { MethodDescriptor } from "@sagong/rpc";
 import * as fc from "fast-check";
 import type { Arbitrary } from "fast-check";
-import { type IdTranslator, PEERS } from "./names.js";
-import type { CallStep } from "./step.js";
+import { type IdTranslator, PEERS } from "./names.ts";
+import type { CallStep } from "./step.ts";
 
 const cluster = ClusterService.methods;
 const someUrls = fc.constantFrom<readonly string[]>([PEERS[0]], [PEERS[1]], [...PEERS]);

@@ -8,8 +8,8 @@ import {
   ProclaimRequest,
 } from "@sagong/kv/testing";
 import { type CallOptions, type Channel, RpcError } from "@sagong/rpc";
-import { retryUntil } from "../../support/until.js";
-import { answerOf, type CallStep } from "./step.js";
+import { retryUntil } from "../../support/until.ts";
+import { answerOf, type CallStep } from "./step.ts";
 
 /** Time after which an answer counts as missing on both servers. */
 const LIMIT_MS = 10_000;

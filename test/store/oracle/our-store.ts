@@ -8,8 +8,8 @@ import { loadStoreConfig, restoreMember, type StoreContents } from "@sagong/kv/b
 import { type Channel, createChannel } from "@sagong/rpc";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { repositoryRoot } from "../../support/repository-root.js";
-import { type Flags, StoreProcess } from "../../support/store-process.js";
+import { repositoryRoot } from "../../support/repository-root.ts";
+import { type Flags, StoreProcess } from "../../support/store-process.ts";
 
 const PROGRAM = join(repositoryRoot(), "test/dist/store/oracle/start-member.js");
 /** The member truncates its log after this many entries, so that a new member needs a snapshot. */

@@ -8,10 +8,10 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { EtcdProcess } from "../../support/etcd-process.js";
-import { PEERS } from "./names.js";
-import { OurStore } from "./our-store.js";
-import { OracleServer } from "./server.js";
+import { EtcdProcess } from "../../support/etcd-process.ts";
+import { PEERS } from "./names.ts";
+import { OurStore } from "./our-store.ts";
+import { OracleServer } from "./server.ts";
 
 export interface ServerPair {
   readonly ours: OracleServer;

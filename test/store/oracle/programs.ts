@@ -15,15 +15,15 @@ import {
   aSwitchOfAuth,
   arbitraryAuthSetup,
   arbitraryCallers,
-} from "./auth-steps.js";
-import { CONTEST_PATH } from "./contest.js";
-import { type KeySet, keySets } from "./key-sets.js";
-import { arbitraryKvStep, aLeaseStep } from "./kv-steps.js";
-import { aMaintenanceStep, aRenewal } from "./maintenance-steps.js";
-import { aMemberStep } from "./member-steps.js";
-import { aQueueStep } from "./queue-steps.js";
-import { PRESENT_REVISION, REBUILDS, type RequestStep, type Step } from "./step.js";
-import { arbitraryWatchStep } from "./watch-steps.js";
+} from "./auth-steps.ts";
+import { CONTEST_PATH } from "./contest.ts";
+import { type KeySet, keySets } from "./key-sets.ts";
+import { arbitraryKvStep, aLeaseStep } from "./kv-steps.ts";
+import { aMaintenanceStep, aRenewal } from "./maintenance-steps.ts";
+import { aMemberStep } from "./member-steps.ts";
+import { aQueueStep } from "./queue-steps.ts";
+import { PRESENT_REVISION, REBUILDS, type RequestStep, type Step } from "./step.ts";
+import { arbitraryWatchStep } from "./watch-steps.ts";
 
 export interface ProgramSettings {
   readonly seed: number;

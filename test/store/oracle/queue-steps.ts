@@ -6,10 +6,10 @@ import { encodeUtf8 } from "@sagong/base";
 import { ElectionService, LeaderKey, LockService } from "@sagong/kv/testing";
 import * as fc from "fast-check";
 import type { Arbitrary } from "fast-check";
-import { contestStep, ENDINGS, SERVICES } from "./contest.js";
-import { aRevision } from "./kv-steps.js";
-import { observeStep } from "./observe.js";
-import { callStep, type CallStep } from "./step.js";
+import { contestStep, ENDINGS, SERVICES } from "./contest.ts";
+import { aRevision } from "./kv-steps.ts";
+import { observeStep } from "./observe.ts";
+import { callStep, type CallStep } from "./step.ts";
 
 const LEASES = [1n, 2n, 3n] as const;
 

@@ -10,7 +10,7 @@ import {
   MaintenanceService,
   WatchCreateRequest,
 } from "@sagong/kv/testing";
-import { EVERYTHING, type OracleServer, ROOT, normalizeResponse } from "./server.js";
+import { EVERYTHING, type OracleServer, ROOT, normalizeResponse } from "./server.ts";
 
 export interface ReadableState {
   readonly revision: number;

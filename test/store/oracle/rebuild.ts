@@ -5,17 +5,17 @@
  * rebuilt.
  */
 import { KvService, LeaseService } from "@sagong/kv/testing";
-import { restoreSnapshot, RunningBackup } from "./backups.js";
-import { expectEqual } from "./difference.js";
-import { replaceMemberBySnapshot } from "./hand-over.js";
-import type { ServerPair } from "./pair.js";
+import { restoreSnapshot, RunningBackup } from "./backups.ts";
+import { expectEqual } from "./difference.ts";
+import { replaceMemberBySnapshot } from "./hand-over.ts";
+import type { ServerPair } from "./pair.ts";
 import {
   afterCompaction,
   type StateReadOptions,
   type ReadableState,
   readState,
-} from "./readable-state.js";
-import type { Rebuild } from "./step.js";
+} from "./readable-state.ts";
+import type { Rebuild } from "./step.ts";
 
 const SIDES = ["rebuilt", "served"] as const;
 

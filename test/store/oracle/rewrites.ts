@@ -4,8 +4,8 @@
  * key ends the process with "range failed to find revision pair".
  */
 import type { RequestOp, TxnRequest } from "@sagong/kv/client";
-import { isObjectOrArray } from "./step.js";
-import { isInRange } from "./watch-stream.js";
+import { isObjectOrArray } from "./step.ts";
+import { isInRange } from "./watch-stream.ts";
 
 type Operation = NonNullable<RequestOp["request"]>;
 

@@ -10,14 +10,14 @@ import {
   type TxnRequest,
 } from "@sagong/kv/testing";
 import { isDeepStrictEqual } from "node:util";
-import { RunningBackup } from "./backups.js";
-import { Difference, expectEqual } from "./difference.js";
-import { endsProgram, knownBugOf } from "./known-bugs/known-bugs.js";
-import type { ServerPair } from "./pair.js";
-import { type StateReadOptions, readState } from "./readable-state.js";
-import { compactOurs, rebuild, RESTARTS } from "./rebuild.js";
-import { putsDeletedKey } from "./rewrites.js";
-import type { OracleServer } from "./server.js";
+import { RunningBackup } from "./backups.ts";
+import { Difference, expectEqual } from "./difference.ts";
+import { endsProgram, knownBugOf } from "./known-bugs/known-bugs.ts";
+import type { ServerPair } from "./pair.ts";
+import { type StateReadOptions, readState } from "./readable-state.ts";
+import { compactOurs, rebuild, RESTARTS } from "./rebuild.ts";
+import { putsDeletedKey } from "./rewrites.ts";
+import type { OracleServer } from "./server.ts";
 import {
   answerOf,
   PRESENT_REVISION,
@@ -25,7 +25,7 @@ import {
   type RebuildStep,
   type RequestStep,
   type Step,
-} from "./step.js";
+} from "./step.ts";
 
 /** The part of the state that is compared at the end of each program. */
 const AT_THE_END: StateReadOptions = { revisionsMax: 5, events: "none" };

@@ -18,10 +18,10 @@ import {
   type WatchCreateRequest,
 } from "@sagong/kv/testing";
 import { type CallOptions, type Channel, type MethodDescriptor, RpcError } from "@sagong/rpc";
-import { AlarmHistory } from "./alarm-history.js";
-import { deletionOp, type KeyRange, putOp } from "./kv-steps.js";
-import { IdTranslator, PEERS } from "./names.js";
-import { disarmAlarms, getOnlyMember, restoreMembers } from "./restore-cluster.js";
+import { AlarmHistory } from "./alarm-history.ts";
+import { deletionOp, type KeyRange, putOp } from "./kv-steps.ts";
+import { IdTranslator, PEERS } from "./names.ts";
+import { disarmAlarms, getOnlyMember, restoreMembers } from "./restore-cluster.ts";
 import {
   answerOf,
   type CallStep,
@@ -30,8 +30,8 @@ import {
   type RequestStep,
   valueText,
   type WatchStep,
-} from "./step.js";
-import { WatchStream, type WriteRevisions } from "./watch-stream.js";
+} from "./step.ts";
+import { WatchStream, type WriteRevisions } from "./watch-stream.ts";
 
 const TIMEOUT_MS = 20_000;
 export const EVERYTHING: KeyRange = { key: encodeUtf8("\u0000"), rangeEnd: encodeUtf8("\u0000") };

@@ -5,7 +5,7 @@
  */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { repositoryRoot } from "../../support/repository-root.js";
+import { repositoryRoot } from "../../support/repository-root.ts";
 
 const urlOf = (path: string): string => pathToFileURL(join(repositoryRoot(), path)).href;
 

@@ -7,7 +7,7 @@
 import { type CallOptions, type Channel, type MethodDescriptor, RpcError } from "@sagong/rpc";
 import type { WatchCreateRequest } from "@sagong/kv/testing";
 import { isDeepStrictEqual } from "node:util";
-import type { IdTranslator } from "./names.js";
+import type { IdTranslator } from "./names.ts";
 
 /** Password of every user. */
 export const PASSWORD = "secret";

@@ -5,9 +5,9 @@
 import { FilterType, WatchCreateRequest } from "@sagong/kv/testing";
 import * as fc from "fast-check";
 import type { Arbitrary } from "fast-check";
-import type { KeySet } from "./key-sets.js";
-import { arbitraryKeyRange, aRevision } from "./kv-steps.js";
-import type { WatchStep } from "./step.js";
+import type { KeySet } from "./key-sets.ts";
+import { arbitraryKeyRange, aRevision } from "./kv-steps.ts";
+import type { WatchStep } from "./step.ts";
 
 const STREAMS = [0, 1] as const;
 const WATCH_IDS = [0, 1, 2, 3] as const;

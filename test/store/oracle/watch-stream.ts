@@ -14,7 +14,7 @@ import {
   WatchService,
 } from "@sagong/kv/testing";
 import { type CallOptions, type Channel, type DuplexCall, RpcError } from "@sagong/rpc";
-import type { KeyRange } from "./kv-steps.js";
+import type { KeyRange } from "./kv-steps.ts";
 
 /**
  * Time after which an answer counts as missing. It is a difference if only one server is silent.

@@ -4,9 +4,9 @@
  */
 import * as fc from "fast-check";
 import { StatusCode } from "@sagong/rpc";
-import { grpcFrame, RawGrpcConnection, type RawStatus } from "../../support/raw-grpc.js";
-import { badMessages } from "./bad-messages.js";
-import type { DescribedMethod, DescribedPort } from "./described-methods.js";
+import { grpcFrame, RawGrpcConnection, type RawStatus } from "../../support/raw-grpc.ts";
+import { badMessages } from "./bad-messages.ts";
+import type { DescribedMethod, DescribedPort } from "./described-methods.ts";
 
 /** A deadline that ends watches, and lock requests that wait for another holder. */
 const DEADLINE_MS = 1_000;

@@ -4,7 +4,7 @@
  */
 import * as fc from "fast-check";
 import type { Arbitrary } from "fast-check";
-import { type DescribedMessage, type DescribedPort, messageNamed } from "./described-methods.js";
+import { type DescribedMessage, type DescribedPort, messageNamed } from "./described-methods.ts";
 
 /** Values of FieldDescriptorProto.Type for types that are not encoded as a varint. */
 const [DOUBLE, STRING, MESSAGE, BYTES] = [1, 9, 11, 12];

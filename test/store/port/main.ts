@@ -9,11 +9,11 @@ import { parseArgs } from "node:util";
 import { encodeUtf8 } from "@sagong/base";
 import { KvService, PutRequest } from "@sagong/kv/testing";
 import { createChannel } from "@sagong/rpc";
-import { storeCluster, type StoreProcess } from "../../support/store-process.js";
-import { sendBadRequests, sendBadJsonRequests } from "./ask-badly.js";
-import { describePort } from "./described-methods.js";
-import { type ConnectionStart, BEGINNINGS, Flood } from "./flood.js";
-import { floodWithFrames, FRAME_FLOODS } from "./frame-floods.js";
+import { storeCluster, type StoreProcess } from "../../support/store-process.ts";
+import { sendBadRequests, sendBadJsonRequests } from "./ask-badly.ts";
+import { describePort } from "./described-methods.ts";
+import { type ConnectionStart, BEGINNINGS, Flood } from "./flood.ts";
+import { floodWithFrames, FRAME_FLOODS } from "./frame-floods.ts";
 
 const HELP = `npm run verify -- stress-port [flags]
 

@@ -14,7 +14,7 @@ import {
   TxnRequest,
 } from "@sagong/kv/testing";
 import { type Channel, RpcError, StatusCode } from "@sagong/rpc";
-import { grpcFrame, rawGrpcCall } from "../../support/raw-grpc.js";
+import { grpcFrame, rawGrpcCall } from "../../support/raw-grpc.ts";
 
 export interface BadRequest {
   readonly what: string;

@@ -1,7 +1,7 @@
 /** A watch of all keys from the first revision. The store's client resumes it after failures. */
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { EventType, type EtcdClient } from "@sagong/kv/client";
-import { retryUntil } from "../../support/until.js";
+import { retryUntil } from "../../support/until.ts";
 
 /** The first write of a store has revision 2. */
 const FIRST_REVISION = 2;

@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { chownSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
-import { run } from "../../support/tools.js";
-import { retryUntil } from "../../support/until.js";
+import { run } from "../../support/tools.ts";
+import { retryUntil } from "../../support/until.ts";
 
 export interface PatroniSettings {
   /** Path of Patroni. */

@@ -7,7 +7,7 @@ import { encodeUtf8 } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { RpcError } from "@sagong/rpc";
-import { retryUntil } from "../../support/until.js";
+import { retryUntil } from "../../support/until.ts";
 
 /** Timeout until all clients know a new member. */
 const LIMIT_MS = 200_000;

@@ -1,7 +1,7 @@
 /** Pods that the API server refuses, and pods whose requests it refuses. */
-import { type Failure, MISSING } from "../support/failure.js";
-import { deployment, object, server, service, shell } from "../support/manifests.js";
-import { createsNoPod, prints } from "../support/symptoms.js";
+import { type Failure, MISSING } from "../support/failure.ts";
+import { deployment, object, server, service, shell } from "../support/manifests.ts";
+import { createsNoPod, prints } from "../support/symptoms.ts";
 
 const QUOTAS = "https://kubernetes.io/docs/concepts/policy/resource-quotas/";
 const RBAC = "rbac.authorization.k8s.io";

@@ -1,16 +1,16 @@
-import type { Failure } from "../support/failure.js";
-import { ADMISSION_FAILURES } from "./admission.js";
-import { CONTAINER_FAILURES } from "./containers.js";
-import { DELETION_FAILURES } from "./deletion.js";
-import { IMAGE_FAILURES } from "./images.js";
-import { INGRESS_FAILURES } from "./ingresses.js";
-import { POLICY_FAILURES } from "./policies.js";
-import { PROBE_FAILURES } from "./probes.js";
-import { SCHEDULING_FAILURES } from "./scheduling.js";
-import { SERVICE_FAILURES } from "./services.js";
-import { SETTING_FAILURES } from "./settings.js";
-import { STORAGE_FAILURES } from "./storage.js";
-import { WORKLOAD_FAILURES } from "./workloads.js";
+import type { Failure } from "../support/failure.ts";
+import { ADMISSION_FAILURES } from "./admission.ts";
+import { CONTAINER_FAILURES } from "./containers.ts";
+import { DELETION_FAILURES } from "./deletion.ts";
+import { IMAGE_FAILURES } from "./images.ts";
+import { INGRESS_FAILURES } from "./ingresses.ts";
+import { POLICY_FAILURES } from "./policies.ts";
+import { PROBE_FAILURES } from "./probes.ts";
+import { SCHEDULING_FAILURES } from "./scheduling.ts";
+import { SERVICE_FAILURES } from "./services.ts";
+import { SETTING_FAILURES } from "./settings.ts";
+import { STORAGE_FAILURES } from "./storage.ts";
+import { WORKLOAD_FAILURES } from "./workloads.ts";
 
 /** Failures whose symptoms take longest come first. */
 export const FAILURES: readonly Failure[] = [

@@ -1,5 +1,5 @@
 /** Containers that do not start, or end again and again. */
-import { type Failure, MISSING } from "../support/failure.js";
+import { type Failure, MISSING } from "../support/failure.ts";
 import {
   configMap,
   deployment,
@@ -9,8 +9,8 @@ import {
   server,
   service,
   shell,
-} from "../support/manifests.js";
-import { crashes, prints, waits } from "../support/symptoms.js";
+} from "../support/manifests.ts";
+import { crashes, prints, waits } from "../support/symptoms.ts";
 
 const FAILURE_MODES =
   "https://notes.darshanraul.me/Kubernetes/concepts/L08-operations/03-common-failure-modes";

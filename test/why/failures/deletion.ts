@@ -1,7 +1,7 @@
 /** Namespaces that stay, and nodes that cannot be drained. */
-import type { Failure } from "../support/failure.js";
-import { deployment, object } from "../support/manifests.js";
-import { shows } from "../support/symptoms.js";
+import type { Failure } from "../support/failure.ts";
+import { deployment, object } from "../support/manifests.ts";
+import { shows } from "../support/symptoms.ts";
 
 const DATABASES = object(
   "apiextensions.k8s.io/v1",

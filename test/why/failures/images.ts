@@ -1,5 +1,5 @@
 /** Images that cannot be pulled or run. */
-import { type Failure, MISSING } from "../support/failure.js";
+import { type Failure, MISSING } from "../support/failure.ts";
 import {
   deployment,
   FOREIGN_IMAGE,
@@ -8,8 +8,8 @@ import {
   REGISTRY,
   REGISTRY_LOGIN,
   secret,
-} from "../support/manifests.js";
-import { waits } from "../support/symptoms.js";
+} from "../support/manifests.ts";
+import { waits } from "../support/symptoms.ts";
 
 const PULL_FAILS = waits("web", /ErrImagePull|ImagePullBackOff/);
 const PRIVATE = { image: `${PRIVATE_REGISTRY}/shop:1.0`, imagePullPolicy: "Always" };

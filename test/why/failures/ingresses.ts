@@ -1,9 +1,9 @@
 /** Ingresses that answer with an error, or with a certificate that clients refuse. */
-import { isCertificateRefused, tlsSecret } from "../support/certificates.js";
-import { type Failure, MISSING } from "../support/failure.js";
-import { object, server, service } from "../support/manifests.js";
-import type { Site } from "../support/site.js";
-import { ingressAnswers } from "../support/symptoms.js";
+import { isCertificateRefused, tlsSecret } from "../support/certificates.ts";
+import { type Failure, MISSING } from "../support/failure.ts";
+import { object, server, service } from "../support/manifests.ts";
+import type { Site } from "../support/site.ts";
+import { ingressAnswers } from "../support/symptoms.ts";
 
 const NGINX_DOCS = "https://kubernetes.github.io/ingress-nginx";
 const TLS_ERRORS = "https://www.shantayyaswami.com/blog/tls-mastery-part-8-certificate-errors";

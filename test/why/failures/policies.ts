@@ -1,8 +1,8 @@
 /** Network policies that refuse wanted connections. */
-import type { Failure } from "../support/failure.js";
-import { caller, policy, server, service } from "../support/manifests.js";
-import type { Site } from "../support/site.js";
-import { prints } from "../support/symptoms.js";
+import type { Failure } from "../support/failure.ts";
+import { caller, policy, server, service } from "../support/manifests.ts";
+import type { Site } from "../support/site.ts";
+import { prints } from "../support/symptoms.ts";
 
 const BLOCKED = "https://oneuptime.com/blog/post/2026-02-09-network-policy-blocking-traffic/view";
 const IS_REFUSED = prints("front", /Failed to connect|Connection timed out/);

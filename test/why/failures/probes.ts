@@ -1,7 +1,7 @@
 /** Probes that fail although the program works. */
-import type { Failure } from "../support/failure.js";
-import { SERVE, server, service, shell } from "../support/manifests.js";
-import { hasEvent, restarts } from "../support/symptoms.js";
+import type { Failure } from "../support/failure.ts";
+import { SERVE, server, service, shell } from "../support/manifests.ts";
+import { hasEvent, restarts } from "../support/symptoms.ts";
 
 const source =
   "https://kubernetes.io/docs/tasks/configure-pod-container/configure-liveness-readiness-startup-probes/";

@@ -1,7 +1,7 @@
 /** Pods for which there is no node. Only node-1 has no taint. */
-import type { Failure } from "../support/failure.js";
-import { deployment } from "../support/manifests.js";
-import { isUnschedulable } from "../support/symptoms.js";
+import type { Failure } from "../support/failure.ts";
+import { deployment } from "../support/manifests.ts";
+import { isUnschedulable } from "../support/symptoms.ts";
 
 const ASSIGNING = "https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/";
 

@@ -1,8 +1,8 @@
 /** Services and names that do not answer, although all pods are ready. */
-import type { Failure } from "../support/failure.js";
-import { caller, server, service, shell } from "../support/manifests.js";
-import type { Site } from "../support/site.js";
-import { prints } from "../support/symptoms.js";
+import type { Failure } from "../support/failure.ts";
+import { caller, server, service, shell } from "../support/manifests.ts";
+import type { Site } from "../support/site.ts";
+import { prints } from "../support/symptoms.ts";
 
 const DEBUG_SERVICE = "https://kubernetes.io/docs/tasks/debug/debug-application/debug-service/";
 const CALL_FAILS = prints("front", /Failed to connect|Connection timed out/);

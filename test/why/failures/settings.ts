@@ -1,8 +1,8 @@
 /** ConfigMaps and Secrets that are missing, wrong or out of date. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Failure, MISSING } from "../support/failure.js";
-import { configMap, deployment, SERVE, secret, shell } from "../support/manifests.js";
-import { crashes, hasEvent, prints, waits } from "../support/symptoms.js";
+import { type Failure, MISSING } from "../support/failure.ts";
+import { configMap, deployment, SERVE, secret, shell } from "../support/manifests.ts";
+import { crashes, hasEvent, prints, waits } from "../support/symptoms.ts";
 
 const SECRETS = "https://kubernetes.io/docs/concepts/configuration/secret/";
 /** The times in objects have whole seconds. */

@@ -1,10 +1,10 @@
 /** Claims that are not bound, not writable, or not deleted. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { type Failure, MISSING } from "../support/failure.js";
-import { claim, deployment, object, SERVE, service, shell } from "../support/manifests.js";
-import type { Site } from "../support/site.js";
-import { crashes, isUnschedulable, shows } from "../support/symptoms.js";
+import { type Failure, MISSING } from "../support/failure.ts";
+import { claim, deployment, object, SERVE, service, shell } from "../support/manifests.ts";
+import type { Site } from "../support/site.ts";
+import { crashes, isUnschedulable, shows } from "../support/symptoms.ts";
 
 const CLAIM = ["v1", "PersistentVolumeClaim"] as const;
 const VOLUMES = { kind: "PersistentVolume", plural: "persistentvolumes", namespaced: false };

@@ -1,5 +1,5 @@
 /** Jobs, rollouts and autoscalers that make no progress. */
-import { type Failure, MISSING } from "../support/failure.js";
+import { type Failure, MISSING } from "../support/failure.ts";
 import {
   deployment,
   env,
@@ -9,8 +9,8 @@ import {
   podTemplate,
   SERVE,
   shell,
-} from "../support/manifests.js";
-import { both, crashes, hasEvent, shows } from "../support/symptoms.js";
+} from "../support/manifests.ts";
+import { both, crashes, hasEvent, shows } from "../support/symptoms.ts";
 
 const JOBS = "https://kubernetes.io/docs/concepts/workloads/controllers/job/";
 const DEPLOYMENTS = "https://kubernetes.io/docs/concepts/workloads/controllers/deployment/";

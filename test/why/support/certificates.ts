@@ -2,8 +2,8 @@
 import { generateKeyPairSync } from "node:crypto";
 import { connect } from "node:tls";
 import { encodeName, writeCertificate } from "@sagong/rpc/x509";
-import type { Symptom } from "./failure.js";
-import { secret } from "./manifests.js";
+import type { Symptom } from "./failure.ts";
+import { secret } from "./manifests.ts";
 
 const DAY_MS = 86_400_000;
 const INGRESS_TLS_PORT = 10_443;

@@ -10,15 +10,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { removeTreeSync } from "@sagong/base/real";
 import { type ClusterClient, connectCluster } from "@sagong/orchestrator/client";
-import { LocalCluster } from "../../support/local-cluster.js";
-import { SAGONG } from "../../support/sagong-program.js";
-import { run } from "../../support/tools.js";
-import { retryUntil } from "../../support/until.js";
-import { pushImages } from "./images.js";
-import { PRIVATE_REGISTRY, REGISTRY, REGISTRY_LOGIN } from "./manifests.js";
-import { OriginalPlane } from "./original-plane.js";
-import { Site } from "./site.js";
-import { spawnDaemon } from "../../support/spawn-daemon.js";
+import { LocalCluster } from "../../support/local-cluster.ts";
+import { SAGONG } from "../../support/sagong-program.ts";
+import { run } from "../../support/tools.ts";
+import { retryUntil } from "../../support/until.ts";
+import { pushImages } from "./images.ts";
+import { PRIVATE_REGISTRY, REGISTRY, REGISTRY_LOGIN } from "./manifests.ts";
+import { OriginalPlane } from "./original-plane.ts";
+import { Site } from "./site.ts";
+import { spawnDaemon } from "../../support/spawn-daemon.ts";
 
 const WAIT_MS = 120_000;
 /** Without a default route, pods in the machine's network need this route to reach services. */

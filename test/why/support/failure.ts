@@ -1,4 +1,4 @@
-import type { Site } from "./site.js";
+import type { Site } from "./site.ts";
 
 /** A check for what a user sees. Resolves to false while it is not there. */
 export type Symptom = (site: Site) => Promise<boolean>;

@@ -2,11 +2,11 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { writeShellRoot } from "@sagong/node/testing";
-import { copyPrograms } from "../../support/debian-images.js";
-import { SAGONG } from "../../support/sagong-program.js";
-import { run } from "../../support/tools.js";
-import { retryUntil } from "../../support/until.js";
-import { FOREIGN_IMAGE, IMAGE, SERVE } from "./manifests.js";
+import { copyPrograms } from "../../support/debian-images.ts";
+import { SAGONG } from "../../support/sagong-program.ts";
+import { run } from "../../support/tools.ts";
+import { retryUntil } from "../../support/until.ts";
+import { FOREIGN_IMAGE, IMAGE, SERVE } from "./manifests.ts";
 
 const WAIT_MS = 120_000;
 /** The place where an ELF file names its processor, and the number of s390x. */

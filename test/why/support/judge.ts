@@ -1,8 +1,8 @@
 /** Asks `sagong why`, and compares its first cause with the planted one. */
-import { SAGONG } from "../../support/sagong-program.js";
-import { run } from "../../support/tools.js";
-import { OUT_OF_REACH } from "../failures/out-of-reach.js";
-import type { Failure } from "./failure.js";
+import { SAGONG } from "../../support/sagong-program.ts";
+import { run } from "../../support/tools.ts";
+import { OUT_OF_REACH } from "../failures/out-of-reach.ts";
+import type { Failure } from "./failure.ts";
 
 /** The program that answers. Another build may answer about this build's cluster. */
 const PROGRAM = process.env["WHY_PROGRAM"] ?? SAGONG;

@@ -4,8 +4,8 @@
  */
 import { LOCAL_PROVISIONER } from "@sagong/api/types";
 import { addClusterAddress, OWN_ADDRESS, removeClusterAddress } from "@sagong/orchestrator/parts";
-import { type OriginalCluster, startOriginalCluster } from "../../support/original-cluster.js";
-import { retryUntil } from "../../support/until.js";
+import { type OriginalCluster, startOriginalCluster } from "../../support/original-cluster.ts";
+import { retryUntil } from "../../support/until.ts";
 
 const WAIT_MS = 120_000;
 const POD_RANGE = "--cluster-cidr=10.200.0.0/16";

@@ -1,8 +1,8 @@
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
-import type { FailureCluster } from "./failure-cluster.js";
-import type { Failure } from "./failure.js";
-import type { Site } from "./site.js";
-import { prints } from "./symptoms.js";
+import type { FailureCluster } from "./failure-cluster.ts";
+import type { Failure } from "./failure.ts";
+import type { Site } from "./site.ts";
+import { prints } from "./symptoms.ts";
 
 const STATEFUL_SETS = { apiVersion: "apps/v1", kind: "StatefulSet", plural: "statefulsets" };
 

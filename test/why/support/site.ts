@@ -2,7 +2,7 @@
 import type { KubeObject } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ClusterClient } from "@sagong/orchestrator/client";
-import { retryUntil } from "../../support/until.js";
+import { retryUntil } from "../../support/until.ts";
 
 const WAIT_MS = 240_000;
 const POLL_MS = 1_000;

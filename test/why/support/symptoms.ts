@@ -1,7 +1,7 @@
 /** Symptoms that users see with kubectl and curl. They never ask `sagong why`. */
 import { get } from "node:http";
 import type { ContainerStatus } from "@sagong/api/gen/core-v1";
-import type { Symptom } from "./failure.js";
+import type { Symptom } from "./failure.ts";
 
 const INGRESS_PORT = 10_080;
 

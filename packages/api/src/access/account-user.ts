@@ -1,6 +1,6 @@
 /** The user name and groups of a service account. */
-import type { User } from "../user.js";
-import type { ObjectKey } from "../resource.js";
+import type { User } from "../user.ts";
+import type { ObjectKey } from "../resource.ts";
 
 export function accountUser({ namespace = "", name }: ObjectKey): User {
   const groups = ["system:serviceaccounts", `system:serviceaccounts:${namespace}`];

@@ -2,8 +2,8 @@
  * Authorization decides whether a user may do something. The HTTP pipeline, the object service,
  * access reviews, admission and impersonation all call authorizers through this interface. Pure.
  */
-import { type ApiError, forbidden } from "../api-status.js";
-import type { AccessAttributes, User } from "../user.js";
+import { type ApiError, forbidden } from "../api-status.ts";
+import type { AccessAttributes, User } from "../user.ts";
 
 export interface Decision {
   /**

@@ -2,7 +2,7 @@
  * Derives a user from a verified client certificate. The common name is the user name, and the
  * organizations are the groups. Pure.
  */
-import type { User } from "../user.js";
+import type { User } from "../user.ts";
 
 export interface CertificateSubject {
   readonly commonName: string;

@@ -3,7 +3,7 @@
  * depends on them.
  */
 import type { Clock } from "@sagong/base";
-import type { Decision } from "./authorizer.js";
+import type { Decision } from "./authorizer.ts";
 
 export interface DecisionCacheTimes {
   readonly allowedMs: number;

@@ -1,5 +1,5 @@
 /** Authorization checks, and the user identities of the cluster's components. */
-export { accountUser, controllerUser } from "./account-user.js";
+export { accountUser, controllerUser } from "./account-user.ts";
 export {
   accessForbidden,
   type AccessRules,
@@ -8,10 +8,10 @@ export {
   type Decision,
   type DecisionListener,
   requireAccess,
-} from "./authorizer.js";
-export { userOfCertificate } from "./certificate-user.js";
-export { CONTROLLER_ACCOUNTS, type ControllerAccount } from "./controller-accounts.js";
-export { DecisionCache } from "./decision-cache.js";
-export { nodeNameOf, nodeUserName } from "./node-user.js";
-export { ADMIN_ACCESS, isAdmin, UnionAuthorizer } from "./union-authorizer.js";
-export { isBuiltInUser } from "./built-in-user.js";
+} from "./authorizer.ts";
+export { userOfCertificate } from "./certificate-user.ts";
+export { CONTROLLER_ACCOUNTS, type ControllerAccount } from "./controller-accounts.ts";
+export { DecisionCache } from "./decision-cache.ts";
+export { nodeNameOf, nodeUserName } from "./node-user.ts";
+export { ADMIN_ACCESS, isAdmin, UnionAuthorizer } from "./union-authorizer.ts";
+export { isBuiltInUser } from "./built-in-user.ts";

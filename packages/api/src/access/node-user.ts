@@ -1,5 +1,5 @@
 /** User names of nodes, as in their certificates. Pure. */
-import type { User } from "../user.js";
+import type { User } from "../user.ts";
 
 const PREFIX = "system:node:";
 const GROUP = "system:nodes";

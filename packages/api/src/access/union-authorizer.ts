@@ -1,6 +1,6 @@
 /** Combines several authorizers: the first one that allows or denies decides. Pure. */
-import type { AccessAttributes, User } from "../user.js";
-import type { AccessRules, Authorizer, Decision } from "./authorizer.js";
+import type { AccessAttributes, User } from "../user.ts";
+import type { AccessRules, Authorizer, Decision } from "./authorizer.ts";
 
 const ADMINS = "system:masters";
 const ALLOWED: Decision = { verdict: "allow", reason: "" };

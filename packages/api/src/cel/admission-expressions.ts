@@ -2,11 +2,11 @@
  * The variables and the cost limit of admission expressions, which appear in policies and in
  * webhook match conditions (k8s.io/apiserver, plugin/cel/compile.go and apis/cel/config.go).
  */
-import { createTypeProvider } from "./declared-types.js";
-import { type CompiledExpression, compileExpression, kubernetesEnvironment } from "./expression.js";
-import { type Environment, extend, type TypeProvider } from "./language/environment.js";
-import { type CelType, DYN, structType } from "./language/types.js";
-import { ACCESS_CHECKS, AUTHORIZER_TYPE, RESOURCE_CHECK_TYPE } from "./libraries/access-checks.js";
+import { createTypeProvider } from "./declared-types.ts";
+import { type CompiledExpression, compileExpression, kubernetesEnvironment } from "./expression.ts";
+import { type Environment, extend, type TypeProvider } from "./language/environment.ts";
+import { type CelType, DYN, structType } from "./language/types.ts";
+import { ACCESS_CHECKS, AUTHORIZER_TYPE, RESOURCE_CHECK_TYPE } from "./libraries/access-checks.ts";
 
 /** Maximum cost of one expression (PerCallLimit). */
 export const MAX_EXPRESSION_COST = 1_000_000;

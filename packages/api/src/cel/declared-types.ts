@@ -1,7 +1,7 @@
 /** Object types declared as a table of fields, for example for the device or the request in an expression. */
-import { NO_TYPES, type TypeProvider } from "./language/environment.js";
-import { type CelType, parseType, structType } from "./language/types.js";
-import { CelError, ObjectValue, type Value } from "./language/values.js";
+import { NO_TYPES, type TypeProvider } from "./language/environment.ts";
+import { type CelType, parseType, structType } from "./language/types.ts";
+import { CelError, ObjectValue, type Value } from "./language/values.ts";
 
 /**
  * Maps each type name to its fields. A field's type is written as in function signatures, or names

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { compileDeviceSelector, deviceFacts } from "./device-selector.js";
+import { compileDeviceSelector, deviceFacts } from "./device-selector.ts";
 
 const DEVICE = deviceFacts("gpu.example.com", {
   name: "gpu-0",

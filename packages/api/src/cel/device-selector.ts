@@ -1,18 +1,18 @@
 /** Conditions on devices (`device.attributes["gpu.example.com"].model == "a100"`) in claims and device classes. */
-import type { Device, DeviceAttribute } from "../gen/resource-v1.js";
-import { DeclaredObject, createTypeProvider } from "./declared-types.js";
+import type { Device, DeviceAttribute } from "../gen/resource-v1.ts";
+import { DeclaredObject, createTypeProvider } from "./declared-types.ts";
 import {
   type CompiledExpression,
   compileExpression,
   kubernetesEnvironment,
   type CompileOptions,
-} from "./expression.js";
-import { type Environment, extend } from "./language/environment.js";
-import { BIND_MACRO } from "./language/macros.js";
-import { structType } from "./language/types.js";
-import { MapValue, PlainMap, type Value } from "./language/values.js";
-import { quantityOf } from "./libraries/quantities.js";
-import { semverOf } from "./libraries/versions.js";
+} from "./expression.ts";
+import { type Environment, extend } from "./language/environment.ts";
+import { BIND_MACRO } from "./language/macros.ts";
+import { structType } from "./language/types.ts";
+import { MapValue, PlainMap, type Value } from "./language/values.ts";
+import { quantityOf } from "./libraries/quantities.ts";
+import { semverOf } from "./libraries/versions.ts";
 
 /**
  * The cost limit of a selector. Kubernetes calls it CELSelectorExpressionMaxCost

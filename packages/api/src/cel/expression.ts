@@ -2,14 +2,14 @@
  * CEL expressions as in Kubernetes. An expression is parsed and type-checked once. Its estimated
  * cost is limited before it runs, and its actual cost is limited while it runs.
  */
-import { compile, type Program } from "./language/compile.js";
-import type { Environment } from "./language/environment.js";
-import { estimateCost } from "./language/estimate.js";
-import type { Inputs } from "./language/run.js";
-import { typeText } from "./language/types.js";
-import { CelError, type Value } from "./language/values.js";
+import { compile, type Program } from "./language/compile.ts";
+import type { Environment } from "./language/environment.ts";
+import { estimateCost } from "./language/estimate.ts";
+import type { Inputs } from "./language/run.ts";
+import { typeText } from "./language/types.ts";
+import { CelError, type Value } from "./language/values.ts";
 
-export { kubernetesEnvironment } from "./kubernetes-environment.js";
+export { kubernetesEnvironment } from "./kubernetes-environment.ts";
 
 export type CompiledExpression =
   | {

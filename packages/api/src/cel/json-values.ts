@@ -3,9 +3,9 @@
  * converted.
  */
 import { isRecord } from "@sagong/base";
-import { integerOf, isInteger } from "../codec/integer.js";
-import type { Tree } from "../codec/json-tree.js";
-import { keyOf, MapValue, type Value } from "./language/values.js";
+import { integerOf, isInteger } from "../codec/integer.ts";
+import type { Tree } from "../codec/json-tree.ts";
+import { keyOf, MapValue, type Value } from "./language/values.ts";
 
 /** Converts JSON to a CEL value. Whole numbers become ints, not doubles; objects become maps. */
 export function jsonValue(json: unknown): Value {

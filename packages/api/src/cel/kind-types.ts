@@ -1,6 +1,6 @@
 /** Exposes Kubernetes' kinds as CEL types, so that the type checker finds misspelled fields. */
-import { isListType, type Schema, type TypeRef } from "../schema/schema.js";
-import { NO_TYPES, type TypeProvider } from "./language/environment.js";
+import { isListType, type Schema, type TypeRef } from "../schema/schema.ts";
+import { NO_TYPES, type TypeProvider } from "./language/environment.ts";
 import {
   BOOL,
   type CelType,
@@ -12,7 +12,7 @@ import {
   STRING,
   structType,
   TIMESTAMP,
-} from "./language/types.js";
+} from "./language/types.ts";
 
 const SCALARS: readonly (readonly [prefix: string, type: CelType])[] = [
   ["string", STRING],

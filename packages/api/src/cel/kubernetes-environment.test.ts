@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { jsonOf } from "./json-values.js";
-import { kubernetesEnvironment } from "./kubernetes-environment.js";
-import { compile } from "./language/compile.js";
-import { extend } from "./language/environment.js";
-import { CelError } from "./language/values.js";
-import { JSON_PATCHES } from "./libraries/json-patches.js";
+import { jsonOf } from "./json-values.ts";
+import { kubernetesEnvironment } from "./kubernetes-environment.ts";
+import { compile } from "./language/compile.ts";
+import { extend } from "./language/environment.ts";
+import { CelError } from "./language/values.ts";
+import { JSON_PATCHES } from "./libraries/json-patches.ts";
 
 const ENVIRONMENT = extend(kubernetesEnvironment(), { functions: JSON_PATCHES });
 

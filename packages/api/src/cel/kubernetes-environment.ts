@@ -2,21 +2,21 @@
  * The variables, functions and types that every expression in Kubernetes 1.36 can use
  * (k8s.io/apiserver/pkg/cel/environment/base.go). Add your own variables with `extend()`.
  */
-import { type Environment, extend, NO_TYPES, type TypeProvider } from "./language/environment.js";
-import { TWO_VARIABLE_MACROS } from "./language/macros.js";
-import { opaqueType } from "./language/types.js";
-import { ADDRESSES } from "./libraries/addresses.js";
-import { LISTS } from "./libraries/lists.js";
-import { NAMED_FORMATS } from "./libraries/named-formats.js";
-import { OPTIONALS } from "./libraries/optionals.js";
-import { PATTERNS } from "./libraries/patterns.js";
-import { QUANTITIES } from "./libraries/quantities.js";
-import { SETS } from "./libraries/sets.js";
-import { KUBERNETES_FORMAT, STRINGS } from "./libraries/strings.js";
-import { URLS } from "./libraries/urls.js";
-import { VERSIONS } from "./libraries/versions.js";
-import { MAP_GROWTH } from "./standard/operators.js";
-import { STANDARD_ENVIRONMENT } from "./standard/standard-environment.js";
+import { type Environment, extend, NO_TYPES, type TypeProvider } from "./language/environment.ts";
+import { TWO_VARIABLE_MACROS } from "./language/macros.ts";
+import { opaqueType } from "./language/types.ts";
+import { ADDRESSES } from "./libraries/addresses.ts";
+import { LISTS } from "./libraries/lists.ts";
+import { NAMED_FORMATS } from "./libraries/named-formats.ts";
+import { OPTIONALS } from "./libraries/optionals.ts";
+import { PATTERNS } from "./libraries/patterns.ts";
+import { QUANTITIES } from "./libraries/quantities.ts";
+import { SETS } from "./libraries/sets.ts";
+import { KUBERNETES_FORMAT, STRINGS } from "./libraries/strings.ts";
+import { URLS } from "./libraries/urls.ts";
+import { VERSIONS } from "./libraries/versions.ts";
+import { MAP_GROWTH } from "./standard/operators.ts";
+import { STANDARD_ENVIRONMENT } from "./standard/standard-environment.ts";
 
 const OWN = ["URL", "Quantity", "Semver", "NamedFormat"].map((name) => `kubernetes.${name}`);
 /** Types that expressions can name: `type(self.address) == net.IP`. */

@@ -4,12 +4,12 @@
  * synchronously afterwards.
  */
 import { assert } from "@sagong/base";
-import type * as DeviceCondition from "./device-selector.js";
+import type * as DeviceCondition from "./device-selector.ts";
 
 let loaded: typeof DeviceCondition | undefined;
 
 export async function loadDeviceSelectors(): Promise<void> {
-  loaded ??= await import("./device-selector.js");
+  loaded ??= await import("./device-selector.ts");
 }
 
 export function deviceSelectors(): typeof DeviceCondition {

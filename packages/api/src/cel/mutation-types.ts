@@ -2,10 +2,10 @@
  * Objects that mutating policies create: `Object{spec: Object.spec{replicas: 3}}` and
  * `JSONPatch{op: "add", …}` (k8s.io/apiserver/pkg/cel/mutation).
  */
-import { jsonOf } from "./json-values.js";
-import type { TypeProvider } from "./language/environment.js";
-import { type CelType, DYN, STRING, structType } from "./language/types.js";
-import { CelError, MapValue, ObjectValue, type Value } from "./language/values.js";
+import { jsonOf } from "./json-values.ts";
+import type { TypeProvider } from "./language/environment.ts";
+import { type CelType, DYN, STRING, structType } from "./language/types.ts";
+import { CelError, MapValue, ObjectValue, type Value } from "./language/values.ts";
 
 const PATCH = "JSONPatch";
 const TEXTS: readonly string[] = ["from", "op", "path"];

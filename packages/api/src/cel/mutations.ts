@@ -2,11 +2,11 @@
  * Expressions of mutating policies: the available variables and the required result type
  * (k8s.io/apiserver/pkg/admission/plugin/policy/mutating/patch).
  */
-import type { CompiledExpression } from "./expression.js";
-import { type Environment, extend } from "./language/environment.js";
-import { JSON_PATCHES } from "./libraries/json-patches.js";
-import { MUTATION_TYPES } from "./mutation-types.js";
-import { compileAdmissionExpression, createWriteEnvironment } from "./admission-expressions.js";
+import type { CompiledExpression } from "./expression.ts";
+import { type Environment, extend } from "./language/environment.ts";
+import { JSON_PATCHES } from "./libraries/json-patches.ts";
+import { MUTATION_TYPES } from "./mutation-types.ts";
+import { compileAdmissionExpression, createWriteEnvironment } from "./admission-expressions.ts";
 
 interface Patch {
   readonly expression?: string | undefined;

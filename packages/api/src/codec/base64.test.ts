@@ -6,7 +6,7 @@ import {
   decodeBase64,
   encodeBase64,
   isBase64,
-} from "./base64.js";
+} from "./base64.ts";
 
 describe("base64", () => {
   it("encodeBase64() matches standard base64, and isBase64() accepts its output", async () => {

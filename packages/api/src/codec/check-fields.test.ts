@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { loadSchema } from "../load-schema.js";
-import { checkFields, FieldTypeError } from "./check-fields.js";
-import { parseJson } from "./parse-json.js";
+import { loadSchema } from "../load-schema.ts";
+import { checkFields, FieldTypeError } from "./check-fields.ts";
+import { parseJson } from "./parse-json.ts";
 
 const schema = loadSchema();
 const DEPLOYMENT = "io.k8s.api.apps.v1.Deployment";

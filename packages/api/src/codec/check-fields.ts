@@ -3,17 +3,17 @@
  * validation refuses and Warn reports. Refuses wrong types with the message of Go's decoder.
  */
 import { isRecord } from "@sagong/base";
-import { MAX_QUANTITY_CHARACTERS } from "../limits.js";
-import { parseQuantity, QUANTITY_ERROR } from "../meta/quantity.js";
-import { canonicalTime } from "../meta/time-text.js";
-import { isListType, type Schema, type TypeFacts, type TypeRef } from "../schema/schema.js";
-import { zeroValue } from "../schema/zero-value.js";
-import { base64ErrorOffset, canonicalBase64, isBase64 } from "./base64.js";
-import { isInteger, isNumber } from "./integer.js";
-import { writeJson } from "./json.js";
-import type { Occurrences, WholeFloats } from "./json-parser.js";
-import type { Tree } from "./json-tree.js";
-import { shortName } from "./message-layout.js";
+import { MAX_QUANTITY_CHARACTERS } from "../limits.ts";
+import { parseQuantity, QUANTITY_ERROR } from "../meta/quantity.ts";
+import { canonicalTime } from "../meta/time-text.ts";
+import { isListType, type Schema, type TypeFacts, type TypeRef } from "../schema/schema.ts";
+import { zeroValue } from "../schema/zero-value.ts";
+import { base64ErrorOffset, canonicalBase64, isBase64 } from "./base64.ts";
+import { isInteger, isNumber } from "./integer.ts";
+import { writeJson } from "./json.ts";
+import type { Occurrences, WholeFloats } from "./json-parser.ts";
+import type { Tree } from "./json-tree.ts";
+import { shortName } from "./message-layout.ts";
 
 const SCHEMA_PROPS = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps";
 

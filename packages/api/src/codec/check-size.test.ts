@@ -1,8 +1,8 @@
 import { encodeUtf8 } from "@sagong/base";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { MAX_MANAGED_VALUES, MAX_MAP_ENTRIES, MAX_OBJECT_VALUES } from "../limits.js";
-import { checkJsonBytes, checkObjectSize, checkTreeSize } from "./check-size.js";
+import { MAX_MANAGED_VALUES, MAX_MAP_ENTRIES, MAX_OBJECT_VALUES } from "../limits.ts";
+import { checkJsonBytes, checkObjectSize, checkTreeSize } from "./check-size.ts";
 
 const valuesIn = (value: unknown): number =>
   typeof value === "object" && value !== null

@@ -14,7 +14,7 @@ import {
   MAX_PATHS_CHARACTERS,
   tooDeepError,
   tooManyError,
-} from "../limits.js";
+} from "../limits.ts";
 
 const [SPACE, QUOTE, COMMA, COLON, BACKSLASH] = [0x20, 0x22, 0x2c, 0x3a, 0x5c];
 const [OPEN_BRACE, CLOSE_BRACE, OPEN_BRACKET, CLOSE_BRACKET] = [0x7b, 0x7d, 0x5b, 0x5d];

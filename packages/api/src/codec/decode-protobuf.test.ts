@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { loadSchema } from "../load-schema.js";
-import { ApiError } from "../api-status.js";
-import { decodeProtobuf } from "./decode-protobuf.js";
-import { envelopeHeader } from "./encode-protobuf.js";
+import { loadSchema } from "../load-schema.ts";
+import { ApiError } from "../api-status.ts";
+import { decodeProtobuf } from "./decode-protobuf.ts";
+import { envelopeHeader } from "./encode-protobuf.ts";
 
 const schema = loadSchema();
 

@@ -5,12 +5,12 @@
  */
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { MessageDecodeError, Reader } from "@sagong/rpc/message";
-import { badRequest } from "../api-status.js";
-import { MAX_BODY_VALUES, tooManyError } from "../limits.js";
-import { timeText } from "../meta/time-text.js";
-import { isListType, type Schema, type TypeRef } from "../schema/schema.js";
-import { encodeBase64 } from "./base64.js";
-import { checkJsonBytes } from "./check-size.js";
+import { badRequest } from "../api-status.ts";
+import { MAX_BODY_VALUES, tooManyError } from "../limits.ts";
+import { timeText } from "../meta/time-text.ts";
+import { isListType, type Schema, type TypeRef } from "../schema/schema.ts";
+import { encodeBase64 } from "./base64.ts";
+import { checkJsonBytes } from "./check-size.ts";
 import {
   ALTERNATIVES,
   type AlternativeLayout,
@@ -18,9 +18,9 @@ import {
   layoutOf,
   type MessageLayout,
   shortName,
-} from "./message-layout.js";
-import { JsonSyntaxError } from "./json-parser.js";
-import { parseJson } from "./parse-json.js";
+} from "./message-layout.ts";
+import { JsonSyntaxError } from "./json-parser.ts";
+import { parseJson } from "./parse-json.ts";
 
 export interface ProtobufBody {
   readonly apiVersion: string;

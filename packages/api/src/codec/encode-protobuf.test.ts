@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { loadSchema } from "../load-schema.js";
-import { isListType, type TypeRef } from "../schema/schema.js";
-import { decodeProtobuf } from "./decode-protobuf.js";
-import { encodeMessage, envelopeHeader } from "./encode-protobuf.js";
+import { loadSchema } from "../load-schema.ts";
+import { isListType, type TypeRef } from "../schema/schema.ts";
+import { decodeProtobuf } from "./decode-protobuf.ts";
+import { encodeMessage, envelopeHeader } from "./encode-protobuf.ts";
 
 const schema = loadSchema();
 

@@ -3,18 +3,18 @@
  * type, by the schema's field numbers. Unknown fields and nulls are omitted, because Go's types
  * have no place for them.
  */
-import { writeJson } from "./json.js";
+import { writeJson } from "./json.ts";
 import { Writer } from "@sagong/rpc/message";
-import { isListType, type Schema, type TypeRef } from "../schema/schema.js";
-import { decodeBase64 } from "./base64.js";
-import { escapeHtmlCharacters } from "./json-text.js";
+import { isListType, type Schema, type TypeRef } from "../schema/schema.ts";
+import { decodeBase64 } from "./base64.ts";
+import { escapeHtmlCharacters } from "./json-text.ts";
 import {
   ALTERNATIVES,
   type AlternativeLayout,
   layoutOf,
   type MessageLayout,
   shortName,
-} from "./message-layout.js";
+} from "./message-layout.ts";
 
 /** The prefix of every body: `k8s\0`. */
 const MAGIC = Uint8Array.of(0x6b, 0x38, 0x73, 0x00);

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { stringify } from "yaml";
-import { KUBERNETES_YAML, parseKubernetesYaml } from "./kubernetes-yaml.js";
+import { KUBERNETES_YAML, parseKubernetesYaml } from "./kubernetes-yaml.ts";
 
 // With the YAML library's default quoting, kubectl refused or misread each of these strings.
 it.each([

@@ -1,6 +1,6 @@
 /** Applies `fieldValidation`: what happens to a request with unknown or duplicate fields. Pure. */
-import type { ApiError } from "../api-status.js";
-import { MAX_LISTED_ERRORS } from "../limits.js";
+import type { ApiError } from "../api-status.ts";
+import { MAX_LISTED_ERRORS } from "../limits.ts";
 
 export type FieldValidation = "Ignore" | "Strict" | "Warn";
 

@@ -1,16 +1,16 @@
 /** Objects as JSON, YAML and protobuf. */
-export { decodeBase64, encodeBase64, isBase64 } from "./base64.js";
-export { type CheckedTree, checkFields, type FieldCheck, FieldTypeError } from "./check-fields.js";
+export { decodeBase64, encodeBase64, isBase64 } from "./base64.ts";
+export { type CheckedTree, checkFields, type FieldCheck, FieldTypeError } from "./check-fields.ts";
 export {
   checkJsonBytes,
   checkManagedFieldsSize,
   checkObjectSize,
   checkTreeSize,
-} from "./check-size.js";
-export { decodeProtobuf, decodeProtobufBody } from "./decode-protobuf.js";
-export { encodeMessage, envelopeHeader, fieldHeader, type ObjectType } from "./encode-protobuf.js";
-export { withExactStrings } from "./exact-yaml-strings.js";
-export { type FieldValidation, validateFields } from "./field-validation.js";
+} from "./check-size.ts";
+export { decodeProtobuf, decodeProtobufBody } from "./decode-protobuf.ts";
+export { encodeMessage, envelopeHeader, fieldHeader, type ObjectType } from "./encode-protobuf.ts";
+export { withExactStrings } from "./exact-yaml-strings.ts";
+export { type FieldValidation, validateFields } from "./field-validation.ts";
 export {
   compareIntegers,
   type Integer,
@@ -18,14 +18,14 @@ export {
   isNumber,
   parseInteger,
   increment,
-} from "./integer.js";
-export { readJson, writeJson } from "./json.js";
-export { JsonParser, JsonSyntaxError, type WholeFloats } from "./json-parser.js";
-export { compactJson, escapeHtmlCharacters, prettyJson, sortFields } from "./json-text.js";
-export { copyTree, equalTrees, fieldOf, type Tree } from "./json-tree.js";
-export { KUBERNETES_YAML, parseKubernetesYaml, type YamlOptions } from "./kubernetes-yaml.js";
-export { layoutOf, type MessageLayout, shortName } from "./message-layout.js";
-export { messageTypeOf } from "./message-type.js";
-export { duplicateFields, parseJson } from "./parse-json.js";
-export { SharedParts } from "./shared-parts.js";
-export { isYamlTooDeep, YamlDepthCounter } from "./yaml-limits.js";
+} from "./integer.ts";
+export { readJson, writeJson } from "./json.ts";
+export { JsonParser, JsonSyntaxError, type WholeFloats } from "./json-parser.ts";
+export { compactJson, escapeHtmlCharacters, prettyJson, sortFields } from "./json-text.ts";
+export { copyTree, equalTrees, fieldOf, type Tree } from "./json-tree.ts";
+export { KUBERNETES_YAML, parseKubernetesYaml, type YamlOptions } from "./kubernetes-yaml.ts";
+export { layoutOf, type MessageLayout, shortName } from "./message-layout.ts";
+export { messageTypeOf } from "./message-type.ts";
+export { duplicateFields, parseJson } from "./parse-json.ts";
+export { SharedParts } from "./shared-parts.ts";
+export { isYamlTooDeep, YamlDepthCounter } from "./yaml-limits.ts";

@@ -4,8 +4,8 @@
  * decoder, because clients expect those. It is slower than JSON.parse, so it is used only for texts
  * that need it.
  */
-import { MAX_DEPTH_LEVELS, MAX_OBJECT_VALUES } from "../limits.js";
-import { numberOf } from "./integer.js";
+import { MAX_DEPTH_LEVELS, MAX_OBJECT_VALUES } from "../limits.ts";
+import { numberOf } from "./integer.ts";
 
 /** Maps each object that has a duplicate key to all its keys and values, in source order. */
 export type Occurrences = ReadonlyMap<object, readonly (readonly [key: string, value: unknown])[]>;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { compactJson, prettyJson } from "./json-text.js";
+import { compactJson, prettyJson } from "./json-text.ts";
 
 it("compactJson() sorts fields by name and escapes as Go does", () => {
   expect(compactJson({ b: [{ d: 1, c: undefined }], a: "<&>\u2028" })).toBe(

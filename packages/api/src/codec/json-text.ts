@@ -1,6 +1,6 @@
 /** JSON as Go writes it for Kubernetes: fields sorted by name, and <, >, & escaped. Pure. */
 import { compareText, isRecord } from "@sagong/base";
-import { writeJson } from "./json.js";
+import { writeJson } from "./json.ts";
 
 /** JSON on one line, without a newline at the end. */
 export function compactJson(value: unknown): string {

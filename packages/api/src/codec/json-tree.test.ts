@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { copyTree } from "./json-tree.js";
+import { copyTree } from "./json-tree.ts";
 
 describe("copyTree()", () => {
   it("returns an equal copy that shares no objects with the original", () => {

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { readJson, writeJson } from "./json.js";
+import { readJson, writeJson } from "./json.ts";
 
 const LARGE = "9007199254740993";
 

@@ -3,7 +3,7 @@
  * (`integer.ts`). Normally JSON.parse and JSON.stringify do the work. Only texts and values with
  * large integers take the slower path.
  */
-import { JsonParser } from "./json-parser.js";
+import { JsonParser } from "./json-parser.ts";
 
 /**
  * Matches 16 digits. With the digits spelled out, V8 skips most of the text. With `\d{16}`, V8

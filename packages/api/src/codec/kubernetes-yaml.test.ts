@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { KUBERNETES_YAML, parseKubernetesYaml } from "./kubernetes-yaml.js";
+import { KUBERNETES_YAML, parseKubernetesYaml } from "./kubernetes-yaml.ts";
 
 /** The expected values are the output of `kubectl label --local -o json`. */
 const READ: readonly (readonly [text: string, value: unknown])[] = [

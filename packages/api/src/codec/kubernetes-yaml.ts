@@ -12,9 +12,9 @@ import {
   type SchemaOptions,
   type Tags,
 } from "yaml";
-import { decodeBase64 } from "./base64.js";
-import { withExactStrings } from "./exact-yaml-strings.js";
-import { type Integer, integerOf, numberOf } from "./integer.js";
+import { decodeBase64 } from "./base64.ts";
+import { withExactStrings } from "./exact-yaml-strings.ts";
+import { type Integer, integerOf, numberOf } from "./integer.ts";
 
 export type YamlOptions = ParseOptions & DocumentOptions & SchemaOptions;
 

@@ -1,6 +1,6 @@
 /** The layout of a type's protobuf message: which field has which number. */
 import { addToGroup } from "@sagong/base";
-import type { FieldFacts, Schema } from "../schema/schema.js";
+import type { FieldFacts, Schema } from "../schema/schema.ts";
 
 export interface LayoutField {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** Finds the kinds that can be encoded as protobuf. Pure. */
-import type { Schema } from "../schema/schema.js";
-import type { ObjectType } from "./encode-protobuf.js";
+import type { Schema } from "../schema/schema.ts";
+import type { ObjectType } from "./encode-protobuf.ts";
 
 /** The type's full name, or undefined if it has no protobuf message. */
 export function messageTypeOf(

@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { readJson } from "./json.js";
-import { MAX_DEPTH_LEVELS, MAX_OBJECT_VALUES } from "../limits.js";
-import { JsonSyntaxError } from "./json-parser.js";
-import { duplicateFields, parseJson } from "./parse-json.js";
+import { readJson } from "./json.ts";
+import { MAX_DEPTH_LEVELS, MAX_OBJECT_VALUES } from "../limits.ts";
+import { JsonSyntaxError } from "./json-parser.ts";
+import { duplicateFields, parseJson } from "./parse-json.ts";
 
 describe("parseJson()", () => {
   it("rejects an object with too many whole numbers written as floats", () => {

@@ -4,14 +4,14 @@
  * large integers and reads `1.0` as `1`. A quick scan finds the few texts that are affected.
  * `JsonParser` reads those texts, and malformed ones.
  */
-import { MAX_DEPTH_LEVELS } from "../limits.js";
+import { MAX_DEPTH_LEVELS } from "../limits.ts";
 import {
   JsonParser,
   type Occurrences,
   type ParsedJson,
   protoKeyError,
   type WholeFloats,
-} from "./json-parser.js";
+} from "./json-parser.ts";
 
 const NONE: Occurrences = new Map();
 const NO_FLOATS: WholeFloats = new Map();

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { SharedParts } from "./shared-parts.js";
+import { SharedParts } from "./shared-parts.ts";
 
 const pod = (name: string, image = "web:1") => ({
   metadata: { name, labels: { app: "web" } },

@@ -7,7 +7,7 @@
  * at the same path, so no part appears twice in one object. The order of fields never changes.
  */
 import { isRecord } from "@sagong/base";
-import type { Tree } from "./json-tree.js";
+import type { Tree } from "./json-tree.ts";
 
 /** Size of the tables of parts and strings. A power of two. */
 const SLOTS = 16_384;

@@ -4,7 +4,7 @@
  * The library's lexer does not have this problem, so this module measures the lexer's tokens.
  */
 import { Lexer } from "yaml";
-import { MAX_YAML_DEPTH_LEVELS } from "../limits.js";
+import { MAX_YAML_DEPTH_LEVELS } from "../limits.ts";
 
 /**
  * Tokens that the lexer adds: before documents and scalars, and after flow collections. Also the

@@ -2,8 +2,8 @@
  * Builds the legacy and aggregated (v2, v2beta1) discovery documents from the list of served
  * resources.
  */
-import type { KindDefinition, ServedKind } from "../kinds/kind-definition.js";
-import { compareVersions } from "../meta/version-order.js";
+import type { KindDefinition, ServedKind } from "../kinds/kind-definition.ts";
+import { compareVersions } from "../meta/version-order.ts";
 
 type Document = Readonly<Record<string, unknown>>;
 

@@ -5,11 +5,11 @@ export {
   coreVersionsDocument,
   resourceList,
   toAggregatedDiscovery,
-} from "./discovery.js";
+} from "./discovery.ts";
 export {
   type ApiPriorities,
   groupListOf,
   groupOf,
   type RemoteVersion,
   withRemoteVersions,
-} from "./remote-versions.js";
+} from "./remote-versions.ts";

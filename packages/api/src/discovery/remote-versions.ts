@@ -2,7 +2,7 @@
  * Adds the group versions of aggregated API servers to discovery. The APIServices' priorities
  * determine the order (kube-aggregator, handler_discovery.go). Pure.
  */
-import { compareVersions } from "../meta/version-order.js";
+import { compareVersions } from "../meta/version-order.ts";
 
 /** The resources of one version on another server, as listed by that server's discovery. */
 export interface RemoteVersion {

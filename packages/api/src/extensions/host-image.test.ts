@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { isHostImage } from "./host-image.js";
+import { isHostImage } from "./host-image.ts";
 
 it.each([
   ["host", true],

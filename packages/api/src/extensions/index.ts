@@ -14,7 +14,7 @@ export {
   type SavedClaim,
   savedClaimsOf,
   savedIdleClaim,
-} from "./backup/backup-annotations.js";
+} from "./backup/backup-annotations.ts";
 export {
   BACKUP_CONDITION,
   BACKUP_GRACE_MS,
@@ -23,16 +23,16 @@ export {
   backupStateOf,
   isLoadingDump,
   LOADING_DUMP,
-} from "./backup/backup-condition.js";
+} from "./backup/backup-condition.ts";
 export {
   BACKUP_CREDENTIALS,
   backupEntriesOf,
   BackupSettingError,
   type BackupSettings,
   parseBackupSettings,
-} from "./backup/backup-settings.js";
-export { withPipefail } from "./backup/with-pipefail.js";
-export { CONFIGURATION_DIGEST, RESTART_ON_CHANGE } from "./compose/configuration-digest.js";
+} from "./backup/backup-settings.ts";
+export { withPipefail } from "./backup/with-pipefail.ts";
+export { CONFIGURATION_DIGEST, RESTART_ON_CHANGE } from "./compose/configuration-digest.ts";
 export {
   type Health,
   HEALTH_CHECK,
@@ -43,7 +43,7 @@ export {
   healthOf,
   type HealthSettings,
   parseHealthCheck,
-} from "./compose/health-check-annotation.js";
+} from "./compose/health-check-annotation.ts";
 export {
   isNetworkSysctl,
   NETWORK_SYSCTLS,
@@ -53,7 +53,7 @@ export {
   ULIMIT_NAMES,
   ULIMITS,
   UNLIMITED,
-} from "./compose/kernel-annotations.js";
+} from "./compose/kernel-annotations.ts";
 export {
   annotatedHostname,
   HOST_GATEWAY,
@@ -74,8 +74,8 @@ export {
   PEER_NAME_FORM,
   PEERS_SUBDOMAIN,
   REPLICA_SUFFIX,
-} from "./compose/pod-names.js";
-export { RECREATE, RECREATED_KINDS } from "./compose/recreate-annotation.js";
+} from "./compose/pod-names.ts";
+export { RECREATE, RECREATED_KINDS } from "./compose/recreate-annotation.ts";
 export {
   parseRestartPolicy,
   RESTART_POLICY,
@@ -83,14 +83,14 @@ export {
   type RestartPolicy,
   restartPolicyOf,
   restartPolicyText,
-} from "./compose/restart-policy-annotation.js";
+} from "./compose/restart-policy-annotation.ts";
 export {
   isStopRequested,
   RUN_REQUEST,
   runRequestOf,
   STOP_REQUEST,
-} from "./compose/run-request-annotation.js";
-export { SERVICE_REVISION } from "./compose/service-revision.js";
+} from "./compose/run-request-annotation.ts";
+export { SERVICE_REVISION } from "./compose/service-revision.ts";
 export {
   findDependencyFailures,
   hasFinished,
@@ -98,14 +98,14 @@ export {
   type ServiceState,
   serviceState,
   serviceStateText,
-} from "./compose/service-state.js";
+} from "./compose/service-state.ts";
 export {
   type FileUpdate,
   parseUpdatedFiles,
   UPDATED_FILES,
   updatedFilesText,
   UPDATES_MAX,
-} from "./compose/updated-files.js";
+} from "./compose/updated-files.ts";
 export {
   EXEC_AS,
   GROUP_ADD,
@@ -114,7 +114,7 @@ export {
   parseRunAs,
   RUN_AS,
   type UserAndGroup,
-} from "./compose/user-annotations.js";
+} from "./compose/user-annotations.ts";
 export {
   ANONYMOUS_VOLUMES,
   COPY_FROM_IMAGE,
@@ -125,7 +125,7 @@ export {
   parseVolumeOwners,
   VOLUME_OWNERS,
   volumeOwnersText,
-} from "./compose/volume-annotations.js";
+} from "./compose/volume-annotations.ts";
 export {
   type AwaitedWorkload,
   isWaitingForWorkloads,
@@ -134,7 +134,7 @@ export {
   WAIT_FOR,
   type WaitCondition,
   waitForText,
-} from "./compose/wait-for-annotation.js";
+} from "./compose/wait-for-annotation.ts";
 export {
   AWAITED_PORTS_MAX,
   type AwaitedPorts,
@@ -142,7 +142,7 @@ export {
   parseWaitForPort,
   WAIT_FOR_PORT,
   waitForPortText,
-} from "./compose/wait-for-port-annotation.js";
+} from "./compose/wait-for-port-annotation.ts";
 export {
   ACME_REASONS,
   acmeMessagePrefix,
@@ -150,7 +150,7 @@ export {
   issuedAnnotations,
   type IssuedCertificate,
   readIssuedCertificate,
-} from "./deploy/acme-certificate.js";
+} from "./deploy/acme-certificate.ts";
 export {
   ACME_CHALLENGES,
   ACME_DISABLED,
@@ -161,7 +161,7 @@ export {
   findAcmeHost,
   formatAcmeHost,
   parseAcmeSettings,
-} from "./deploy/acme-config-maps.js";
+} from "./deploy/acme-config-maps.ts";
 export {
   ACME_RETRY,
   type AcmeRequest,
@@ -169,7 +169,7 @@ export {
   acmeRequestsOfIngress,
   asksForAcme,
   TLS_ACME,
-} from "./deploy/acme-requests.js";
+} from "./deploy/acme-requests.ts";
 export {
   type Deliveries,
   deliveriesOf,
@@ -179,16 +179,16 @@ export {
   NOTIFY_ROLE,
   NOTIFY_SECRET,
   NOTIFY_TEST,
-} from "./deploy/notifications.js";
-export { STAYS_ON_FULL_DISK, staysOnFullDisk } from "./deploy/full-disk-annotation.js";
+} from "./deploy/notifications.ts";
+export { STAYS_ON_FULL_DISK, staysOnFullDisk } from "./deploy/full-disk-annotation.ts";
 export {
   HEARTBEAT_TIMEOUT,
   heartbeatTimeoutError,
   heartbeatTimeoutMs,
   SERVICE_RESTART,
-} from "./deploy/heartbeat-timeout.js";
-export { SSH_DESTINATION } from "./deploy/ssh-destination.js";
-export { releasePartOf } from "./deploy/release-parts.js";
+} from "./deploy/heartbeat-timeout.ts";
+export { SSH_DESTINATION } from "./deploy/ssh-destination.ts";
+export { releasePartOf } from "./deploy/release-parts.ts";
 export {
   RELEASE,
   RELEASE_MANAGER,
@@ -197,7 +197,7 @@ export {
   type ReleaseSummary,
   releaseSummaryOf,
   TEMPLATE_DIGEST,
-} from "./deploy/release-summary.js";
+} from "./deploy/release-summary.ts";
 export {
   type FetchResult,
   IMAGE_ACTIONS,
@@ -214,14 +214,14 @@ export {
   SENT_IMAGES_HOST,
   type SentBlob,
   sentImageReference,
-} from "./deploy/sent-images.js";
-export { isHostImage } from "./host-image.js";
+} from "./deploy/sent-images.ts";
+export { isHostImage } from "./host-image.ts";
 export {
   HOST_PROCESS_CHECK,
   HOST_PROCESS_FORBIDDEN,
   POD_NETWORK_MISSING,
   PROCESS_HANDLER,
-} from "./host-processes.js";
+} from "./host-processes.ts";
 export {
   FIX_PREFIX,
   POD_CHECK_CONDITION,
@@ -229,21 +229,21 @@ export {
   podCheckFailure,
   type PodCheckResult,
   type PodCheckStep,
-} from "./pod-check.js";
+} from "./pod-check.ts";
 export {
   IDLE_TIMEOUT,
   ON_DEMAND,
   parseIdleTimeoutMs,
   SERVICE_IN_USE,
   USE_REPORT_MS,
-} from "./scale-to-zero.js";
+} from "./scale-to-zero.ts";
 export {
   NODE_TUNNEL,
   VXLAN_PORT,
   WIREGUARD_DEVICE_PREFIX,
   WIREGUARD_KEY,
   WIREGUARD_PORT,
-} from "./pod-tunnels.js";
-export { isSimulatedNode, REAL_NODES, SIMULATED, SIMULATED_TAINT } from "./simulated-node.js";
-export { ALL_PORTS, allPortsError, NAMES_SERVICE, PLACEHOLDER_PORT } from "./stable-address.js";
-export { CERTIFIED_SERVICES, POD_IDENTITY_SIGNER } from "./pod-identity.js";
+} from "./pod-tunnels.ts";
+export { isSimulatedNode, REAL_NODES, SIMULATED, SIMULATED_TAINT } from "./simulated-node.ts";
+export { ALL_PORTS, allPortsError, NAMES_SERVICE, PLACEHOLDER_PORT } from "./stable-address.ts";
+export { CERTIFIED_SERVICES, POD_IDENTITY_SIGNER } from "./pod-identity.ts";

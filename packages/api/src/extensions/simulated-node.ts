@@ -1,5 +1,5 @@
 /** Marks of simulated nodes. No machine and no agent exists for such a node. */
-import type { Node, Taint } from "../gen/core-v1.js";
+import type { Node, Taint } from "../gen/core-v1.ts";
 
 /** Label of every simulated node, with the value `true`. */
 export const SIMULATED = "sagong.dev/simulated";

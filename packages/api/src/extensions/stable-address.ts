@@ -1,6 +1,6 @@
 /** Annotations that give a group of pods one address, like the virtual IP of Docker Swarm. Pure. */
-import type { Service } from "../gen/core-v1.js";
-import { ON_DEMAND } from "./scale-to-zero.js";
+import type { Service } from "../gen/core-v1.ts";
+import { ON_DEMAND } from "./scale-to-zero.ts";
 
 /**
  * On a Service, with the value `true`: its cluster IP also forwards the ports that it does not list,

@@ -1,7 +1,7 @@
 /** Evaluates parsed JSONPath templates over JSON values. Pure. */
 import { compareText, isRecord } from "@sagong/base";
-import { compareIntegers, isNumber } from "../codec/integer.js";
-import { compactJson } from "../codec/json-text.js";
+import { compareIntegers, isNumber } from "../codec/integer.ts";
+import { compactJson } from "../codec/json-text.ts";
 import {
   type Filter,
   type JsonPath,
@@ -9,7 +9,7 @@ import {
   type Operand,
   type Step,
   type TemplateNode,
-} from "./parse-json-path.js";
+} from "./parse-json-path.ts";
 
 /**
  * This many visits are always allowed. Most templates need fewer, which avoids counting the

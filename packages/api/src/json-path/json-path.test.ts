@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { evaluatePath, renderTemplate } from "./eval-json-path.js";
-import { JsonPathError, parseJsonPath, parseRelaxedPath } from "./parse-json-path.js";
+import { evaluatePath, renderTemplate } from "./eval-json-path.ts";
+import { JsonPathError, parseJsonPath, parseRelaxedPath } from "./parse-json-path.ts";
 
 const DOCUMENT = {
   kind: "List",

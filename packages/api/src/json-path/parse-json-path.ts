@@ -4,7 +4,7 @@
  * Evaluated in eval-json-path.ts. Pure.
  */
 import { pushAll } from "@sagong/base";
-import { type Integer, numberOf } from "../codec/integer.js";
+import { type Integer, numberOf } from "../codec/integer.ts";
 
 export type Step =
   // `['a.b']` also has the path `.a.b`, which applies if no field has the whole name.

@@ -1,6 +1,6 @@
 /** Serves a kind in a second version. Objects are always stored in the first version. */
-import type { KubeObject } from "../resource.js";
-import type { KindDefinition } from "./kind-definition.js";
+import type { KubeObject } from "../resource.ts";
+import type { KindDefinition } from "./kind-definition.ts";
 
 interface VersionOptions<T> {
   /** The warning that every response for this version includes. */

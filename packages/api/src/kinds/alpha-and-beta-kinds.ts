@@ -3,31 +3,31 @@
  * has a stable version reuses the stable definition. Most other kinds are stored as sent, after a
  * schema check only.
  */
-import type { KubeObject, Resource } from "../resource.js";
-import { MUTATING_ADMISSION_POLICY_BINDING } from "./admissionregistration/mutating-admission-policy-binding.js";
-import { MUTATING_ADMISSION_POLICY } from "./admissionregistration/mutating-admission-policy.js";
-import { CLUSTER_TRUST_BUNDLE } from "./certificates/cluster-trust-bundle.js";
-import { POD_CERTIFICATE_REQUEST } from "./certificates/pod-certificate-request.js";
-import { AGE, NAME } from "./columns.js";
-import type { KindDefinition } from "./kind-definition.js";
-import { IP_ADDRESS } from "./networking/ip-address.js";
-import { SERVICE_CIDR } from "./networking/service-cidr.js";
-import { additionalVersionOf } from "./additional-version.js";
-import { DEVICE_CLASS } from "./resource/device-class.js";
-import { DEVICE_TAINT_RULE } from "./resource/device-taint-rule.js";
+import type { KubeObject, Resource } from "../resource.ts";
+import { MUTATING_ADMISSION_POLICY_BINDING } from "./admissionregistration/mutating-admission-policy-binding.ts";
+import { MUTATING_ADMISSION_POLICY } from "./admissionregistration/mutating-admission-policy.ts";
+import { CLUSTER_TRUST_BUNDLE } from "./certificates/cluster-trust-bundle.ts";
+import { POD_CERTIFICATE_REQUEST } from "./certificates/pod-certificate-request.ts";
+import { AGE, NAME } from "./columns.ts";
+import type { KindDefinition } from "./kind-definition.ts";
+import { IP_ADDRESS } from "./networking/ip-address.ts";
+import { SERVICE_CIDR } from "./networking/service-cidr.ts";
+import { additionalVersionOf } from "./additional-version.ts";
+import { DEVICE_CLASS } from "./resource/device-class.ts";
+import { DEVICE_TAINT_RULE } from "./resource/device-taint-rule.ts";
 import {
   FIRST_BETA_CLAIM,
   FIRST_BETA_SLICE,
   FIRST_BETA_TEMPLATE,
-} from "./resource/convert-v1beta1.js";
-import { RESOURCE_CLAIM } from "./resource/resource-claim.js";
-import { RESOURCE_CLAIM_TEMPLATE } from "./resource/resource-claim-template.js";
-import { RESOURCE_SLICE } from "./resource/resource-slice.js";
-import { VOLUME_ATTRIBUTES_CLASS } from "./storage/volume-attributes-class.js";
-import { STORAGE_VERSION_MIGRATION } from "./storagemigration/storage-version-migration.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy, workloadStrategy } from "./strategies.js";
-import { statusSubresource } from "./subresources.js";
-import { COLLECTION_VERBS } from "./verbs.js";
+} from "./resource/convert-v1beta1.ts";
+import { RESOURCE_CLAIM } from "./resource/resource-claim.ts";
+import { RESOURCE_CLAIM_TEMPLATE } from "./resource/resource-claim-template.ts";
+import { RESOURCE_SLICE } from "./resource/resource-slice.ts";
+import { VOLUME_ATTRIBUTES_CLASS } from "./storage/volume-attributes-class.ts";
+import { STORAGE_VERSION_MIGRATION } from "./storagemigration/storage-version-migration.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy, workloadStrategy } from "./strategies.ts";
+import { statusSubresource } from "./subresources.ts";
+import { COLLECTION_VERBS } from "./verbs.ts";
 
 /** A kind without a stable version. */
 interface StoredKind {

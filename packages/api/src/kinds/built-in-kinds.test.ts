@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { loadSchema } from "../load-schema.js";
-import { BUILT_IN_KINDS } from "./built-in-kinds.js";
-import type { ServedKind } from "./kind-definition.js";
-import { ALPHA_AND_BETA_KINDS } from "./alpha-and-beta-kinds.js";
+import { loadSchema } from "../load-schema.ts";
+import { BUILT_IN_KINDS } from "./built-in-kinds.ts";
+import type { ServedKind } from "./kind-definition.ts";
+import { ALPHA_AND_BETA_KINDS } from "./alpha-and-beta-kinds.ts";
 
 const { facts } = loadSchema();
 

@@ -1,91 +1,91 @@
 /** The kinds that every server serves, in the order of discovery. */
-import { MUTATING_ADMISSION_POLICY_BINDING } from "./admissionregistration/mutating-admission-policy-binding.js";
-import { MUTATING_ADMISSION_POLICY } from "./admissionregistration/mutating-admission-policy.js";
-import { VALIDATING_ADMISSION_POLICY_BINDING } from "./admissionregistration/validating-admission-policy-binding.js";
-import { VALIDATING_ADMISSION_POLICY } from "./admissionregistration/validating-admission-policy.js";
+import { MUTATING_ADMISSION_POLICY_BINDING } from "./admissionregistration/mutating-admission-policy-binding.ts";
+import { MUTATING_ADMISSION_POLICY } from "./admissionregistration/mutating-admission-policy.ts";
+import { VALIDATING_ADMISSION_POLICY_BINDING } from "./admissionregistration/validating-admission-policy-binding.ts";
+import { VALIDATING_ADMISSION_POLICY } from "./admissionregistration/validating-admission-policy.ts";
 import {
   MUTATING_WEBHOOK_CONFIGURATION,
   VALIDATING_WEBHOOK_CONFIGURATION,
-} from "./admissionregistration/webhook-configurations.js";
-import { API_SERVICE } from "./apiregistration/api-service.js";
-import { CUSTOM_RESOURCE_DEFINITION } from "./apiextensions/custom-resource-definition.js";
-import { CONTROLLER_REVISION } from "./apps/controller-revision.js";
-import { DAEMON_SET } from "./apps/daemon-set.js";
-import { DEPLOYMENT } from "./apps/deployment.js";
-import { REPLICA_SET } from "./apps/replica-set.js";
-import { STATEFUL_SET } from "./apps/stateful-set.js";
-import { SELF_SUBJECT_REVIEW } from "./authentication/self-subject-review.js";
-import { TOKEN_REVIEW } from "./authentication/token-review.js";
+} from "./admissionregistration/webhook-configurations.ts";
+import { API_SERVICE } from "./apiregistration/api-service.ts";
+import { CUSTOM_RESOURCE_DEFINITION } from "./apiextensions/custom-resource-definition.ts";
+import { CONTROLLER_REVISION } from "./apps/controller-revision.ts";
+import { DAEMON_SET } from "./apps/daemon-set.ts";
+import { DEPLOYMENT } from "./apps/deployment.ts";
+import { REPLICA_SET } from "./apps/replica-set.ts";
+import { STATEFUL_SET } from "./apps/stateful-set.ts";
+import { SELF_SUBJECT_REVIEW } from "./authentication/self-subject-review.ts";
+import { TOKEN_REVIEW } from "./authentication/token-review.ts";
 import {
   LOCAL_SUBJECT_ACCESS_REVIEW,
   SUBJECT_ACCESS_REVIEW,
-} from "./authorization/subject-access-reviews.js";
+} from "./authorization/subject-access-reviews.ts";
 import {
   SELF_SUBJECT_ACCESS_REVIEW,
   SELF_SUBJECT_RULES_REVIEW,
-} from "./authorization/self-subject-reviews.js";
-import { CERTIFICATE_SIGNING_REQUEST } from "./certificates/certificate-signing-request.js";
-import { CLUSTER_TRUST_BUNDLE } from "./certificates/cluster-trust-bundle.js";
-import { POD_CERTIFICATE_REQUEST } from "./certificates/pod-certificate-request.js";
+} from "./authorization/self-subject-reviews.ts";
+import { CERTIFICATE_SIGNING_REQUEST } from "./certificates/certificate-signing-request.ts";
+import { CLUSTER_TRUST_BUNDLE } from "./certificates/cluster-trust-bundle.ts";
+import { POD_CERTIFICATE_REQUEST } from "./certificates/pod-certificate-request.ts";
 import {
   HORIZONTAL_POD_AUTOSCALER,
   HORIZONTAL_POD_AUTOSCALER_V1,
-} from "./autoscaling/horizontal-pod-autoscaler.js";
-import { CRON_JOB } from "./batch/cron-job.js";
-import { JOB } from "./batch/job.js";
-import { LEASE } from "./coordination/lease.js";
-import { BINDING_OF_POD } from "./core/binding.js";
-import { COMPONENT_STATUS } from "./core/component-status.js";
-import { CONFIG_MAP } from "./core/config-map.js";
-import { ENDPOINTS } from "./core/endpoints.js";
-import { EVENT } from "./core/event.js";
-import { LIMIT_RANGE } from "./core/limit-range.js";
-import { NAMESPACE } from "./core/namespace.js";
-import { NODE } from "./core/node.js";
-import { PERSISTENT_VOLUME } from "./core/persistent-volume.js";
-import { PERSISTENT_VOLUME_CLAIM } from "./core/persistent-volume-claim.js";
-import { POD_TEMPLATE } from "./core/pod-template.js";
-import { POD } from "./core/pod.js";
-import { REPLICATION_CONTROLLER } from "./core/replication-controller.js";
-import { RESOURCE_QUOTA } from "./core/resource-quota.js";
-import { SECRET } from "./core/secret.js";
-import { SERVICE } from "./core/service.js";
-import { SERVICE_ACCOUNT } from "./core/service-account.js";
-import { ENDPOINT_SLICE } from "./discovery/endpoint-slice.js";
-import { EVENT_OF_EVENTS } from "./events/event.js";
-import { GATEWAY_CLASS } from "./gateway/gateway-class.js";
-import { GATEWAY } from "./gateway/gateway.js";
-import { HTTP_ROUTE } from "./gateway/http-route.js";
-import { REFERENCE_GRANT } from "./gateway/reference-grant.js";
-import { RUNTIME_CLASS } from "./node/runtime-class.js";
-import { POD_DISRUPTION_BUDGET } from "./policy/pod-disruption-budget.js";
-import { PRIORITY_CLASS } from "./scheduling/priority-class.js";
-import type { KindDefinition, UnstoredDefinition } from "./kind-definition.js";
-import { additionalVersionOf } from "./additional-version.js";
-import { FLOW_SCHEMA } from "./flowcontrol/flow-schema.js";
-import { PRIORITY_LEVEL_CONFIGURATION } from "./flowcontrol/priority-level-configuration.js";
-import { INGRESS } from "./networking/ingress.js";
-import { INGRESS_CLASS } from "./networking/ingress-class.js";
-import { IP_ADDRESS } from "./networking/ip-address.js";
-import { NETWORK_POLICY } from "./networking/network-policy.js";
-import { SERVICE_CIDR } from "./networking/service-cidr.js";
-import { CLUSTER_ROLE_BINDING, ROLE_BINDING } from "./rbac/role-bindings.js";
-import { CLUSTER_ROLE, ROLE } from "./rbac/roles.js";
-import { DEVICE_CLASS } from "./resource/device-class.js";
-import { DEVICE_TAINT_RULE } from "./resource/device-taint-rule.js";
-import { RESOURCE_CLAIM } from "./resource/resource-claim.js";
-import { RESOURCE_CLAIM_TEMPLATE } from "./resource/resource-claim-template.js";
-import { RESOURCE_SLICE } from "./resource/resource-slice.js";
-import { VOLUME_SNAPSHOT_CLASS } from "./snapshot/volume-snapshot-class.js";
-import { VOLUME_SNAPSHOT_CONTENT } from "./snapshot/volume-snapshot-content.js";
-import { VOLUME_SNAPSHOT } from "./snapshot/volume-snapshot.js";
-import { CSI_DRIVER } from "./storage/csi-driver.js";
-import { CSI_NODE } from "./storage/csi-node.js";
-import { CSI_STORAGE_CAPACITY } from "./storage/csi-storage-capacity.js";
-import { STORAGE_CLASS } from "./storage/storage-class.js";
-import { VOLUME_ATTACHMENT } from "./storage/volume-attachment.js";
-import { VOLUME_ATTRIBUTES_CLASS } from "./storage/volume-attributes-class.js";
-import { STORAGE_VERSION_MIGRATION } from "./storagemigration/storage-version-migration.js";
+} from "./autoscaling/horizontal-pod-autoscaler.ts";
+import { CRON_JOB } from "./batch/cron-job.ts";
+import { JOB } from "./batch/job.ts";
+import { LEASE } from "./coordination/lease.ts";
+import { BINDING_OF_POD } from "./core/binding.ts";
+import { COMPONENT_STATUS } from "./core/component-status.ts";
+import { CONFIG_MAP } from "./core/config-map.ts";
+import { ENDPOINTS } from "./core/endpoints.ts";
+import { EVENT } from "./core/event.ts";
+import { LIMIT_RANGE } from "./core/limit-range.ts";
+import { NAMESPACE } from "./core/namespace.ts";
+import { NODE } from "./core/node.ts";
+import { PERSISTENT_VOLUME } from "./core/persistent-volume.ts";
+import { PERSISTENT_VOLUME_CLAIM } from "./core/persistent-volume-claim.ts";
+import { POD_TEMPLATE } from "./core/pod-template.ts";
+import { POD } from "./core/pod.ts";
+import { REPLICATION_CONTROLLER } from "./core/replication-controller.ts";
+import { RESOURCE_QUOTA } from "./core/resource-quota.ts";
+import { SECRET } from "./core/secret.ts";
+import { SERVICE } from "./core/service.ts";
+import { SERVICE_ACCOUNT } from "./core/service-account.ts";
+import { ENDPOINT_SLICE } from "./discovery/endpoint-slice.ts";
+import { EVENT_OF_EVENTS } from "./events/event.ts";
+import { GATEWAY_CLASS } from "./gateway/gateway-class.ts";
+import { GATEWAY } from "./gateway/gateway.ts";
+import { HTTP_ROUTE } from "./gateway/http-route.ts";
+import { REFERENCE_GRANT } from "./gateway/reference-grant.ts";
+import { RUNTIME_CLASS } from "./node/runtime-class.ts";
+import { POD_DISRUPTION_BUDGET } from "./policy/pod-disruption-budget.ts";
+import { PRIORITY_CLASS } from "./scheduling/priority-class.ts";
+import type { KindDefinition, UnstoredDefinition } from "./kind-definition.ts";
+import { additionalVersionOf } from "./additional-version.ts";
+import { FLOW_SCHEMA } from "./flowcontrol/flow-schema.ts";
+import { PRIORITY_LEVEL_CONFIGURATION } from "./flowcontrol/priority-level-configuration.ts";
+import { INGRESS } from "./networking/ingress.ts";
+import { INGRESS_CLASS } from "./networking/ingress-class.ts";
+import { IP_ADDRESS } from "./networking/ip-address.ts";
+import { NETWORK_POLICY } from "./networking/network-policy.ts";
+import { SERVICE_CIDR } from "./networking/service-cidr.ts";
+import { CLUSTER_ROLE_BINDING, ROLE_BINDING } from "./rbac/role-bindings.ts";
+import { CLUSTER_ROLE, ROLE } from "./rbac/roles.ts";
+import { DEVICE_CLASS } from "./resource/device-class.ts";
+import { DEVICE_TAINT_RULE } from "./resource/device-taint-rule.ts";
+import { RESOURCE_CLAIM } from "./resource/resource-claim.ts";
+import { RESOURCE_CLAIM_TEMPLATE } from "./resource/resource-claim-template.ts";
+import { RESOURCE_SLICE } from "./resource/resource-slice.ts";
+import { VOLUME_SNAPSHOT_CLASS } from "./snapshot/volume-snapshot-class.ts";
+import { VOLUME_SNAPSHOT_CONTENT } from "./snapshot/volume-snapshot-content.ts";
+import { VOLUME_SNAPSHOT } from "./snapshot/volume-snapshot.ts";
+import { CSI_DRIVER } from "./storage/csi-driver.ts";
+import { CSI_NODE } from "./storage/csi-node.ts";
+import { CSI_STORAGE_CAPACITY } from "./storage/csi-storage-capacity.ts";
+import { STORAGE_CLASS } from "./storage/storage-class.ts";
+import { VOLUME_ATTACHMENT } from "./storage/volume-attachment.ts";
+import { VOLUME_ATTRIBUTES_CLASS } from "./storage/volume-attributes-class.ts";
+import { STORAGE_VERSION_MIGRATION } from "./storagemigration/storage-version-migration.ts";
 
 export const BUILT_IN_KINDS: readonly (KindDefinition | UnstoredDefinition)[] = [
   BINDING_OF_POD,

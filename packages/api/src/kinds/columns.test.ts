@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import type { Pod, Service } from "../gen/core-v1.js";
-import type { EndpointSlice } from "../gen/discovery-v1.js";
-import type { KubeObject } from "../resource.js";
-import { EVENT } from "./core/event.js";
-import { NODE } from "./core/node.js";
-import { POD } from "./core/pod.js";
-import { SERVICE } from "./core/service.js";
-import { ENDPOINT_SLICE } from "./discovery/endpoint-slice.js";
-import type { KindDefinition } from "./kind-definition.js";
+import type { Pod, Service } from "../gen/core-v1.ts";
+import type { EndpointSlice } from "../gen/discovery-v1.ts";
+import type { KubeObject } from "../resource.ts";
+import { EVENT } from "./core/event.ts";
+import { NODE } from "./core/node.ts";
+import { POD } from "./core/pod.ts";
+import { SERVICE } from "./core/service.ts";
+import { ENDPOINT_SLICE } from "./discovery/endpoint-slice.ts";
+import type { KindDefinition } from "./kind-definition.ts";
 
 const NOW_MS = Date.parse("2026-01-01T00:01:00Z");
 

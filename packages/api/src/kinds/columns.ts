@@ -1,9 +1,9 @@
 /** Columns that several kinds share, with kubectl's texts. */
-import type { LabelSelector } from "../gen/meta-v1.js";
-import { ageOf } from "../meta/duration.js";
-import type { KubeObject } from "../resource.js";
-import { selectorText } from "../selectors/label-selector.js";
-import type { Column } from "./kind-definition.js";
+import type { LabelSelector } from "../gen/meta-v1.ts";
+import { ageOf } from "../meta/duration.ts";
+import type { KubeObject } from "../resource.ts";
+import { selectorText } from "../selectors/label-selector.ts";
+import type { Column } from "./kind-definition.ts";
 
 type Cell<T extends KubeObject> = Column<T>["cell"];
 

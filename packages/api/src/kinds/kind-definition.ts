@@ -10,17 +10,17 @@
  * Functions receive objects in their stored form (`S`). It equals the served form (`T`) for all
  * kinds except the events of events.k8s.io. No function changes its arguments.
  */
-import type { Authorizer } from "../access/authorizer.js";
-import type { Integer } from "../codec/integer.js";
-import type { CheckedTree, FieldCheck } from "../codec/check-fields.js";
-import type { Node } from "../gen/core-v1.js";
-import type { KubeObject, Resource } from "../resource.js";
-import type { SelectableField } from "../selectors/field-selector.js";
-import type { ServiceRanges } from "../service-ranges.js";
-import type { Steps } from "../steps.js";
-import type { User } from "../user.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import type { NameForm } from "../validation/validate-meta.js";
+import type { Authorizer } from "../access/authorizer.ts";
+import type { Integer } from "../codec/integer.ts";
+import type { CheckedTree, FieldCheck } from "../codec/check-fields.ts";
+import type { Node } from "../gen/core-v1.ts";
+import type { KubeObject, Resource } from "../resource.ts";
+import type { SelectableField } from "../selectors/field-selector.ts";
+import type { ServiceRanges } from "../service-ranges.ts";
+import type { Steps } from "../steps.ts";
+import type { User } from "../user.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import type { NameForm } from "../validation/validate-meta.ts";
 
 /** Names of the operations in authorization, metrics and discovery. */
 export type Verb =

@@ -3,15 +3,15 @@
  * strict validation and for warnings, with the messages of Kubernetes' decoders.
  */
 import { isRecord } from "@sagong/base";
-import { type ApiError, badRequest } from "../api-status.js";
-import { checkFields, type FieldCheck, FieldTypeError } from "../codec/check-fields.js";
-import { type FieldValidation, validateFields } from "../codec/field-validation.js";
-import type { Occurrences, WholeFloats } from "../codec/json-parser.js";
-import type { Tree } from "../codec/json-tree.js";
-import type { CustomKindDetails } from "../kinds/kind-definition.js";
-import { apiVersionOf, type KubeObject } from "../resource.js";
-import type { Schema } from "../schema/schema.js";
-import { normalizeZeroValues } from "../types/normalize-zero-values.js";
+import { type ApiError, badRequest } from "../api-status.ts";
+import { checkFields, type FieldCheck, FieldTypeError } from "../codec/check-fields.ts";
+import { type FieldValidation, validateFields } from "../codec/field-validation.ts";
+import type { Occurrences, WholeFloats } from "../codec/json-parser.ts";
+import type { Tree } from "../codec/json-tree.ts";
+import type { CustomKindDetails } from "../kinds/kind-definition.ts";
+import { apiVersionOf, type KubeObject } from "../resource.ts";
+import type { Schema } from "../schema/schema.ts";
+import { normalizeZeroValues } from "../types/normalize-zero-values.ts";
 
 export interface ExpectedKind {
   readonly group: string;

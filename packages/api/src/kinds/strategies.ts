@@ -1,10 +1,10 @@
 /** Strategies and rules that several kinds share. */
-import { equalTrees } from "../codec/json-tree.js";
-import type { PodTemplateSpec } from "../gen/core-v1.js";
-import { dnsLabelError } from "../meta/names.js";
-import type { KubeObject } from "../resource.js";
-import { podWarnings } from "../types/pod-warnings.js";
-import type { KindValidationRules, WriteStrategy } from "./kind-definition.js";
+import { equalTrees } from "../codec/json-tree.ts";
+import type { PodTemplateSpec } from "../gen/core-v1.ts";
+import { dnsLabelError } from "../meta/names.ts";
+import type { KubeObject } from "../resource.ts";
+import { podWarnings } from "../types/pod-warnings.ts";
+import type { KindValidationRules, WriteStrategy } from "./kind-definition.ts";
 
 export interface WithSpecAndStatus extends KubeObject {
   readonly spec?: unknown;

@@ -1,12 +1,12 @@
 /** Subresources that several kinds share. */
-import { ApiError } from "../api-status.js";
-import type { Scale } from "../gen/autoscaling-v1.js";
-import type { LabelSelector } from "../gen/meta-v1.js";
-import type { KubeObject, Resource } from "../resource.js";
-import { selectorText } from "../selectors/label-selector.js";
-import { AGE, integerColumn, NAME } from "./columns.js";
-import type { Column, SubresourceAccessor, Subresource } from "./kind-definition.js";
-import type { WithSpecAndStatus } from "./strategies.js";
+import { ApiError } from "../api-status.ts";
+import type { Scale } from "../gen/autoscaling-v1.ts";
+import type { LabelSelector } from "../gen/meta-v1.ts";
+import type { KubeObject, Resource } from "../resource.ts";
+import { selectorText } from "../selectors/label-selector.ts";
+import { AGE, integerColumn, NAME } from "./columns.ts";
+import type { Column, SubresourceAccessor, Subresource } from "./kind-definition.ts";
+import type { WithSpecAndStatus } from "./strategies.ts";
 
 /**
  * The status subresource. It also writes labels and annotations, because controllers set them

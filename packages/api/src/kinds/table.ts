@@ -1,6 +1,6 @@
 /** Tables (meta.k8s.io) with one row per object and the columns of its kind. */
-import type { Column } from "../kinds/kind-definition.js";
-import type { KubeObject } from "../resource.js";
+import type { Column } from "../kinds/kind-definition.ts";
+import type { KubeObject } from "../resource.ts";
 
 export interface TableOptions {
   readonly columns: readonly Column<KubeObject>[];

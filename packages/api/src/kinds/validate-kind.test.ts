@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { errorsOf } from "../testing/kind-errors.js";
-import type { Deployment } from "../gen/apps-v1.js";
-import type { Pod } from "../gen/core-v1.js";
-import { DEPLOYMENT } from "../kinds/apps/deployment.js";
-import { POD } from "../kinds/core/pod.js";
+import { errorsOf } from "../testing/kind-errors.ts";
+import type { Deployment } from "../gen/apps-v1.ts";
+import type { Pod } from "../gen/core-v1.ts";
+import { DEPLOYMENT } from "../kinds/apps/deployment.ts";
+import { POD } from "../kinds/core/pod.ts";
 
 /** An object from an old release that did not validate probes, finalizers and resources yet. */
 const metadata = { name: "old", namespace: "default", finalizers: ["foo"] };

@@ -3,14 +3,14 @@
  * break newer rules. An update is accepted if it leaves the invalid part unchanged, so such objects
  * can still be labelled, repaired and deleted.
  */
-import type { StatusCause } from "../gen/meta-v1.js";
-import type { KindDefinition, KindValidationRules } from "../kinds/kind-definition.js";
-import { storedTypeName } from "../kinds/stored-type.js";
-import type { KubeObject } from "../resource.js";
-import type { Schema } from "../schema/schema.js";
-import { checkTypes } from "../types/built-in-types.js";
-import { FieldErrors } from "../validation/field-errors.js";
-import { validateMeta, validateMetaUpdate } from "../validation/validate-meta.js";
+import type { StatusCause } from "../gen/meta-v1.ts";
+import type { KindDefinition, KindValidationRules } from "../kinds/kind-definition.ts";
+import { storedTypeName } from "../kinds/stored-type.ts";
+import type { KubeObject } from "../resource.ts";
+import type { Schema } from "../schema/schema.ts";
+import { checkTypes } from "../types/built-in-types.ts";
+import { FieldErrors } from "../validation/field-errors.ts";
+import { validateMeta, validateMetaUpdate } from "../validation/validate-meta.ts";
 
 interface ValidationInput {
   readonly kind: KindDefinition;

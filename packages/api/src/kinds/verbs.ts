@@ -1,4 +1,4 @@
-import type { Verb } from "./kind-definition.js";
+import type { Verb } from "./kind-definition.ts";
 
 /** Verbs of stored objects and their collection, sorted as in discovery. */
 export const COLLECTION_VERBS: readonly Verb[] = [

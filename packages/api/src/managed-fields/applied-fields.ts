@@ -1,7 +1,7 @@
 /** The fields that an applied configuration sets. */
 import { compareText, isRecord } from "@sagong/base";
-import { isScalar } from "../codec/json-tree.js";
-import { runWithoutPauses, StepCounter, type Steps } from "../steps.js";
+import { isScalar } from "../codec/json-tree.ts";
+import { runWithoutPauses, StepCounter, type Steps } from "../steps.ts";
 import {
   difference,
   type FieldSet,
@@ -10,10 +10,10 @@ import {
   isEmptySet,
   ITSELF,
   LEAF,
-} from "./field-set.js";
-import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.js";
-import { itemsByStep } from "./list-items.js";
-import { fieldStep } from "./path-element.js";
+} from "./field-set.ts";
+import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.ts";
+import { itemsByStep } from "./list-items.ts";
+import { fieldStep } from "./path-element.ts";
 
 export function appliedFields(shape: FieldShape, object: object): FieldSet {
   return runWithoutPauses(appliedFieldsInSteps(shape, object));

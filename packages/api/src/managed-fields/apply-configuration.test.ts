@@ -1,18 +1,18 @@
 /** Property tests of server-side apply with random configurations of a deployment and a fixed seed. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { equalTrees } from "../codec/json-tree.js";
-import { loadSchema } from "../load-schema.js";
-import type { KubeObject } from "../resource.js";
-import { appliedFields } from "./applied-fields.js";
-import { applyConfiguration, type ApplyResult } from "./apply-configuration.js";
-import { type FieldSet, intersection, isEmptySet, pathsOf, union } from "./field-set.js";
-import { FieldShapes } from "./field-shape.js";
-import { InitialFields } from "./initial-fields.js";
-import type { ManagedEntry } from "./managers.js";
-import { mergeApplied } from "./merge-applied.js";
-import type { ObjectApiVersion } from "./object-api-version.js";
-import { ownableFields } from "./ownable-fields.js";
+import { equalTrees } from "../codec/json-tree.ts";
+import { loadSchema } from "../load-schema.ts";
+import type { KubeObject } from "../resource.ts";
+import { appliedFields } from "./applied-fields.ts";
+import { applyConfiguration, type ApplyResult } from "./apply-configuration.ts";
+import { type FieldSet, intersection, isEmptySet, pathsOf, union } from "./field-set.ts";
+import { FieldShapes } from "./field-shape.ts";
+import { InitialFields } from "./initial-fields.ts";
+import type { ManagedEntry } from "./managers.ts";
+import { mergeApplied } from "./merge-applied.ts";
+import type { ObjectApiVersion } from "./object-api-version.ts";
+import { ownableFields } from "./ownable-fields.ts";
 
 const whole = new FieldShapes(loadSchema()).ofObject("io.k8s.api.apps.v1.Deployment");
 const ownable = ownableFields(whole, { subresource: undefined, hasStatus: true });

@@ -3,19 +3,19 @@
  * now omits are removed. A field that another manager has set to a different value is a conflict
  * (https://kubernetes.io/docs/reference/using-api/server-side-apply).
  */
-import { equalTrees } from "../codec/json-tree.js";
-import type { KubeObject } from "../resource.js";
-import { NO_PAUSE, type Pause, runWithPauses } from "../steps.js";
-import { appliedFieldsInSteps } from "./applied-fields.js";
-import { type FieldConflict, findConflicts } from "./apply-conflict.js";
-import { isEmptySet, union } from "./field-set.js";
-import { type FieldManager, isSameManager, type ManagedEntry } from "./managers.js";
-import { mergeApplied } from "./merge-applied.js";
-import { nullFields } from "./null-fields.js";
-import { changesOf, type FindVersion, type ObjectApiVersion } from "./object-api-version.js";
-import { updateOwners, withoutChangedFields } from "./update-owners.js";
-import { pruneApplied } from "./prune-applied.js";
-import { removeFields } from "./remove-fields.js";
+import { equalTrees } from "../codec/json-tree.ts";
+import type { KubeObject } from "../resource.ts";
+import { NO_PAUSE, type Pause, runWithPauses } from "../steps.ts";
+import { appliedFieldsInSteps } from "./applied-fields.ts";
+import { type FieldConflict, findConflicts } from "./apply-conflict.ts";
+import { isEmptySet, union } from "./field-set.ts";
+import { type FieldManager, isSameManager, type ManagedEntry } from "./managers.ts";
+import { mergeApplied } from "./merge-applied.ts";
+import { nullFields } from "./null-fields.ts";
+import { changesOf, type FindVersion, type ObjectApiVersion } from "./object-api-version.ts";
+import { updateOwners, withoutChangedFields } from "./update-owners.ts";
+import { pruneApplied } from "./prune-applied.ts";
+import { removeFields } from "./remove-fields.ts";
 
 export interface ApplyInput {
   /** The version of the configuration. */

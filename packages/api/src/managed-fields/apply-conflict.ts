@@ -3,12 +3,12 @@
  * change to a field that another manager owns.
  */
 import { addToGroup, compareText } from "@sagong/base";
-import { ApiError } from "../api-status.js";
-import { MAX_LISTED_ERRORS } from "../limits.js";
-import { type FieldSet, intersection, pathsOf, union } from "./field-set.js";
-import type { FieldManager, ManagedEntry } from "./managers.js";
-import { type ChangesByVersion, NO_CHANGES } from "./object-api-version.js";
-import { pathText } from "./path-element.js";
+import { ApiError } from "../api-status.ts";
+import { MAX_LISTED_ERRORS } from "../limits.ts";
+import { type FieldSet, intersection, pathsOf, union } from "./field-set.ts";
+import type { FieldManager, ManagedEntry } from "./managers.ts";
+import { type ChangesByVersion, NO_CHANGES } from "./object-api-version.ts";
+import { pathText } from "./path-element.ts";
 
 export interface FieldConflict {
   readonly manager: FieldManager;

@@ -3,12 +3,12 @@
  * cost depends on the size of the change.
  */
 import { compareText, isRecord } from "@sagong/base";
-import { equalTrees, fieldOf, isScalar, type Tree } from "../codec/json-tree.js";
-import { runWithoutPauses, StepCounter, type Steps } from "../steps.js";
-import { type FieldSet, type MutableFieldSet, sortFieldSet, ITSELF, LEAF } from "./field-set.js";
-import { type FieldShape, shapeOfValue, type StructShape, WHOLE } from "./field-shape.js";
-import { isSameItem, type ItemList, itemsByStep, itemStep } from "./list-items.js";
-import { fieldStep } from "./path-element.js";
+import { equalTrees, fieldOf, isScalar, type Tree } from "../codec/json-tree.ts";
+import { runWithoutPauses, StepCounter, type Steps } from "../steps.ts";
+import { type FieldSet, type MutableFieldSet, sortFieldSet, ITSELF, LEAF } from "./field-set.ts";
+import { type FieldShape, shapeOfValue, type StructShape, WHOLE } from "./field-shape.ts";
+import { isSameItem, type ItemList, itemsByStep, itemStep } from "./list-items.ts";
+import { fieldStep } from "./path-element.ts";
 
 /** The difference as two sets. No field is in both. */
 export interface FieldChanges {

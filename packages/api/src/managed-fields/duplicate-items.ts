@@ -1,9 +1,9 @@
 /** Finds lists in an applied configuration with duplicate items (structured-merge-diff, typed/validate.go). */
 import { isRecord } from "@sagong/base";
-import { MAX_LISTED_ERRORS } from "../limits.js";
-import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.js";
-import { type ItemList, itemStep } from "./list-items.js";
-import { fieldStep, pathText } from "./path-element.js";
+import { MAX_LISTED_ERRORS } from "../limits.ts";
+import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.ts";
+import { type ItemList, itemStep } from "./list-items.ts";
+import { fieldStep, pathText } from "./path-element.ts";
 
 /** Each error with its path, for example `.spec.ports: duplicate entries for key [port=80,protocol="TCP"]`. */
 export function duplicateItemErrors(shape: FieldShape, config: unknown): readonly string[] {

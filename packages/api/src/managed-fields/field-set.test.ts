@@ -9,8 +9,8 @@ import {
   pathsOf,
   union,
   unionOfAll,
-} from "./field-set.js";
-import { canonicalStep, keyStep, pathText, sortSteps, valueStep } from "./path-element.js";
+} from "./field-set.ts";
+import { canonicalStep, keyStep, pathText, sortSteps, valueStep } from "./path-element.ts";
 
 const STEPS = ["f:a", "f:b", 'k:{"name":"x"}', 'v:"y"'];
 

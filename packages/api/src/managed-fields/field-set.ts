@@ -11,7 +11,7 @@
  * it was given.
  */
 import { addToGroup } from "@sagong/base";
-import { sortSteps } from "./path-element.js";
+import { sortSteps } from "./path-element.ts";
 
 export interface FieldSet {
   readonly [step: string]: FieldSet;

@@ -10,8 +10,8 @@ import {
   type Schema,
   type TypeFacts,
   type TypeRef,
-} from "../schema/schema.js";
-import { fieldStep } from "./path-element.js";
+} from "../schema/schema.ts";
+import { fieldStep } from "./path-element.ts";
 
 export type FieldShape =
   /** Scalars, and types that Kubernetes calls atomic. */

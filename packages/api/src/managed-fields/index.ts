@@ -1,15 +1,15 @@
 /** Server-side apply: the owner of each field. */
-export { applyConfiguration } from "./apply-configuration.js";
-export { refuseConflicts } from "./apply-conflict.js";
-export { duplicateItemErrors } from "./duplicate-items.js";
-export { FieldShapes } from "./field-shape.js";
-export { InitialFields } from "./initial-fields.js";
+export { applyConfiguration } from "./apply-configuration.ts";
+export { refuseConflicts } from "./apply-conflict.ts";
+export { duplicateItemErrors } from "./duplicate-items.ts";
+export { FieldShapes } from "./field-shape.ts";
+export { InitialFields } from "./initial-fields.ts";
 export {
   conflictsSinceLastApplied,
   LAST_APPLIED,
   withLastApplied,
   updateLastApplied,
-} from "./last-applied.js";
+} from "./last-applied.ts";
 export {
   limitManagerCount,
   entriesOf,
@@ -18,13 +18,13 @@ export {
   type ManagedEntry,
   managedFieldsOf,
   readEntries,
-} from "./managers.js";
-export { mergeApplied } from "./merge-applied.js";
+} from "./managers.ts";
+export { mergeApplied } from "./merge-applied.ts";
 export {
   changesOf,
   type FindVersion,
   NO_CHANGES,
   type ObjectApiVersion,
-} from "./object-api-version.js";
-export { ownableFields } from "./ownable-fields.js";
-export { updateOwners } from "./update-owners.js";
+} from "./object-api-version.ts";
+export { ownableFields } from "./ownable-fields.ts";
+export { updateOwners } from "./update-owners.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { loadSchema } from "../load-schema.js";
-import { FieldShapes } from "./field-shape.js";
-import { InitialFields } from "./initial-fields.js";
-import { ownableFields } from "./ownable-fields.js";
+import { loadSchema } from "../load-schema.ts";
+import { FieldShapes } from "./field-shape.ts";
+import { InitialFields } from "./initial-fields.ts";
+import { ownableFields } from "./ownable-fields.ts";
 
 const whole = new FieldShapes(loadSchema()).ofObject("io.k8s.api.core.v1.Pod");
 const shape = ownableFields(whole, { subresource: undefined, hasStatus: true });

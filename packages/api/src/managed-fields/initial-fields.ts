@@ -3,12 +3,12 @@
  * have the same fields, so their field set is reused. The check for reuse allocates no memory.
  */
 import { isRecord } from "@sagong/base";
-import { writeJson } from "../codec/json.js";
-import { fieldOf, type Tree } from "../codec/json-tree.js";
-import { runWithoutPauses, type Steps } from "../steps.js";
-import { compareFieldsInSteps, type FieldChanges } from "./compare-fields.js";
-import { type FieldShape, shapeOfValue, type StructShape } from "./field-shape.js";
-import { isSameItem } from "./list-items.js";
+import { writeJson } from "../codec/json.ts";
+import { fieldOf, type Tree } from "../codec/json-tree.ts";
+import { runWithoutPauses, type Steps } from "../steps.ts";
+import { compareFieldsInSteps, type FieldChanges } from "./compare-fields.ts";
+import { type FieldShape, shapeOfValue, type StructShape } from "./field-shape.ts";
+import { isSameItem } from "./list-items.ts";
 
 /**
  * Maximum number of cached sets. This is enough when objects from several templates are created in

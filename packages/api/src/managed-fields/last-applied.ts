@@ -4,15 +4,15 @@
  * The annotation is kept up to date (KEP-555).
  */
 import { isRecord, limitJsonDepth } from "@sagong/base";
-import { readJson } from "../codec/json.js";
-import { compactJson } from "../codec/json-text.js";
-import type { Tree } from "../codec/json-tree.js";
-import type { KubeObject } from "../resource.js";
-import { appliedFields } from "./applied-fields.js";
-import type { FieldConflict } from "./apply-conflict.js";
-import { compareFields } from "./compare-fields.js";
-import { difference, hasPath } from "./field-set.js";
-import type { ObjectApiVersion } from "./object-api-version.js";
+import { readJson } from "../codec/json.ts";
+import { compactJson } from "../codec/json-text.ts";
+import type { Tree } from "../codec/json-tree.ts";
+import type { KubeObject } from "../resource.ts";
+import { appliedFields } from "./applied-fields.ts";
+import type { FieldConflict } from "./apply-conflict.ts";
+import { compareFields } from "./compare-fields.ts";
+import { difference, hasPath } from "./field-set.ts";
+import type { ObjectApiVersion } from "./object-api-version.ts";
 
 export const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 

@@ -1,8 +1,8 @@
 /** Lists with per-item ownership. A path step identifies each item. */
 import { addToGroup, isRecord } from "@sagong/base";
-import { MAX_MAP_ENTRIES, tooManyError } from "../limits.js";
-import type { FieldShape } from "./field-shape.js";
-import { keyStep, valueStep } from "./path-element.js";
+import { MAX_MAP_ENTRIES, tooManyError } from "../limits.ts";
+import type { FieldShape } from "./field-shape.ts";
+import { keyStep, valueStep } from "./path-element.ts";
 
 export type ItemList = Extract<FieldShape, { readonly type: "keyed" | "set" }>;
 

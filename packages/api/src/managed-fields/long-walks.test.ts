@@ -3,12 +3,12 @@
  * pause.
  */
 import { describe, expect, it } from "vitest";
-import { MAX_DEPTH_LEVELS } from "../limits.js";
-import { loadSchema } from "../load-schema.js";
-import { runWithPauses, type Steps } from "../steps.js";
-import { appliedFieldsInSteps } from "./applied-fields.js";
-import { compareFieldsInSteps } from "./compare-fields.js";
-import { FieldShapes } from "./field-shape.js";
+import { MAX_DEPTH_LEVELS } from "../limits.ts";
+import { loadSchema } from "../load-schema.ts";
+import { runWithPauses, type Steps } from "../steps.ts";
+import { appliedFieldsInSteps } from "./applied-fields.ts";
+import { compareFieldsInSteps } from "./compare-fields.ts";
+import { FieldShapes } from "./field-shape.ts";
 
 const pod = new FieldShapes(loadSchema()).ofObject("io.k8s.api.core.v1.Pod");
 const untyped = new FieldShapes(loadSchema()).ofObject(undefined);

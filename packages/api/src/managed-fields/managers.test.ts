@@ -5,7 +5,7 @@ import {
   type ManagedEntry,
   managedFieldsOf,
   readEntries,
-} from "./managers.js";
+} from "./managers.ts";
 
 describe("readEntries()", () => {
   const entry = { manager: "m", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1" };

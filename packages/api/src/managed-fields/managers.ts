@@ -3,8 +3,8 @@
  * manager that updates has one entry per API version. A manager that applies has a single entry.
  */
 import { compareText, isRecord } from "@sagong/base";
-import { equalTrees } from "../codec/json-tree.js";
-import type { ManagedFieldsEntry } from "../gen/meta-v1.js";
+import { equalTrees } from "../codec/json-tree.ts";
+import type { ManagedFieldsEntry } from "../gen/meta-v1.ts";
 import {
   type FieldSet,
   type MutableFieldSet,
@@ -13,8 +13,8 @@ import {
   ITSELF,
   LEAF,
   unionOfAll,
-} from "./field-set.js";
-import { canonicalStep } from "./path-element.js";
+} from "./field-set.ts";
+import { canonicalStep } from "./path-element.ts";
 
 export type ManagerOperation = "Apply" | "Update";
 

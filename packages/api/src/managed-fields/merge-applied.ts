@@ -4,10 +4,10 @@
  * front of the next shared item.
  */
 import { isRecord } from "@sagong/base";
-import { fieldOf } from "../codec/json-tree.js";
-import { firstPositionsOf } from "../patch/element-order.js";
-import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.js";
-import { type ItemList, itemStep } from "./list-items.js";
+import { fieldOf } from "../codec/json-tree.ts";
+import { firstPositionsOf } from "../patch/element-order.ts";
+import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.ts";
+import { type ItemList, itemStep } from "./list-items.ts";
 
 export function mergeApplied<T extends object>(shape: FieldShape, live: T, applied: T): T {
   return mergeValues(shape, live, applied) as T; // The result has the type of both.

@@ -10,10 +10,10 @@ import {
   sortFieldSet,
   isEmptySet,
   LEAF,
-} from "./field-set.js";
-import { type FieldShape, shapeOfValue } from "./field-shape.js";
-import { itemsByStep } from "./list-items.js";
-import { fieldStep } from "./path-element.js";
+} from "./field-set.ts";
+import { type FieldShape, shapeOfValue } from "./field-shape.ts";
+import { itemsByStep } from "./list-items.ts";
+import { fieldStep } from "./path-element.ts";
 
 export interface NullFields {
   readonly all: FieldSet;

@@ -1,12 +1,12 @@
 /** Conversion by a webhook is slow, so objects must be converted rarely and several at a time. */
 import { beforeEach, describe, expect, it } from "vitest";
-import { loadSchema } from "../load-schema.js";
-import type { KubeObject } from "../resource.js";
-import { applyConfiguration, type ApplyResult } from "./apply-configuration.js";
-import { FieldShapes } from "./field-shape.js";
-import { InitialFields } from "./initial-fields.js";
-import type { ObjectApiVersion } from "./object-api-version.js";
-import { ownableFields } from "./ownable-fields.js";
+import { loadSchema } from "../load-schema.ts";
+import type { KubeObject } from "../resource.ts";
+import { applyConfiguration, type ApplyResult } from "./apply-configuration.ts";
+import { FieldShapes } from "./field-shape.ts";
+import { InitialFields } from "./initial-fields.ts";
+import type { ObjectApiVersion } from "./object-api-version.ts";
+import { ownableFields } from "./ownable-fields.ts";
 
 interface ReplicatedObject extends KubeObject {
   readonly spec?: { readonly size?: number; readonly replicas?: number; readonly note?: string };

@@ -3,12 +3,12 @@
  * an event of `v1` is the same object as one of `events.k8s.io/v1`. Each manager owns fields of its
  * own version.
  */
-import type { KubeObject } from "../resource.js";
-import { NO_PAUSE, type Pause, runWithPauses, type Steps } from "../steps.js";
-import { compareFieldsInSteps, type FieldChanges } from "./compare-fields.js";
-import { isEmptySet, LEAF } from "./field-set.js";
-import type { StructShape } from "./field-shape.js";
-import type { InitialFields } from "./initial-fields.js";
+import type { KubeObject } from "../resource.ts";
+import { NO_PAUSE, type Pause, runWithPauses, type Steps } from "../steps.ts";
+import { compareFieldsInSteps, type FieldChanges } from "./compare-fields.ts";
+import { isEmptySet, LEAF } from "./field-set.ts";
+import type { StructShape } from "./field-shape.ts";
+import type { InitialFields } from "./initial-fields.ts";
 
 export interface ObjectApiVersion {
   readonly apiVersion: string;

@@ -1,6 +1,6 @@
 /** The fields of a kind that can be owned, depending on the written subresource. */
-import type { FieldShape, StructShape } from "./field-shape.js";
-import { changeFieldShapes } from "./field-shape.js";
+import type { FieldShape, StructShape } from "./field-shape.ts";
+import { changeFieldShapes } from "./field-shape.ts";
 
 /**
  * Fields without an owner: the identity of the object, and values that only the server sets

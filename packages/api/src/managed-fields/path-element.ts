@@ -3,10 +3,10 @@
  * item with these keys, `v:"x"` for a value of a set, `i:0` for a position in a list.
  */
 import { compareText, isRecord, limitJsonDepth } from "@sagong/base";
-import { compareIntegers, isNumber } from "../codec/integer.js";
-import { readJson, writeJson } from "../codec/json.js";
-import { escapeHtmlCharacters } from "../codec/json-text.js";
-import type { Tree } from "../codec/json-tree.js";
+import { compareIntegers, isNumber } from "../codec/integer.ts";
+import { readJson, writeJson } from "../codec/json.ts";
+import { escapeHtmlCharacters } from "../codec/json-text.ts";
+import type { Tree } from "../codec/json-tree.ts";
 
 export function fieldStep(name: string): string {
   return `f:${name}`;

@@ -4,9 +4,9 @@
  * added.
  */
 import { addToGroup } from "@sagong/base";
-import type { KubeObject } from "../resource.js";
-import { type Pause, runWithPauses } from "../steps.js";
-import { appliedFieldsInSteps, METADATA } from "./applied-fields.js";
+import type { KubeObject } from "../resource.ts";
+import { type Pause, runWithPauses } from "../steps.ts";
+import { appliedFieldsInSteps, METADATA } from "./applied-fields.ts";
 import {
   difference,
   type FieldSet,
@@ -17,16 +17,16 @@ import {
   ITSELF,
   LEAF,
   unionOfAll,
-} from "./field-set.js";
-import { type FieldShape, type StructShape, WHOLE } from "./field-shape.js";
-import type { ManagedEntry } from "./managers.js";
+} from "./field-set.ts";
+import { type FieldShape, type StructShape, WHOLE } from "./field-shape.ts";
+import type { ManagedEntry } from "./managers.ts";
 import {
   convertObjects,
   convertObject,
   type FindVersion,
   type ObjectApiVersion,
-} from "./object-api-version.js";
-import { removeFields } from "./remove-fields.js";
+} from "./object-api-version.ts";
+import { removeFields } from "./remove-fields.ts";
 
 export interface PruneOptions {
   readonly version: ObjectApiVersion;

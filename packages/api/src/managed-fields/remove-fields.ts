@@ -1,9 +1,9 @@
 /** Removes fields from an object. */
 import { isRecord } from "@sagong/base";
-import { type FieldSet, includesFieldItself } from "./field-set.js";
-import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.js";
-import { itemStep } from "./list-items.js";
-import { fieldStep } from "./path-element.js";
+import { type FieldSet, includesFieldItself } from "./field-set.ts";
+import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.ts";
+import { itemStep } from "./list-items.ts";
+import { fieldStep } from "./path-element.ts";
 
 export function removeFields<T extends object>(shape: FieldShape, object: T, gone: FieldSet): T {
   return removeFromValue(shape, object, gone) as T; // Never empty: the object's name has no owner.

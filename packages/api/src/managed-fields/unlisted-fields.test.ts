@@ -1,17 +1,17 @@
 /** Server-side apply of custom resources whose schema does not list all fields. */
 import { describe, expect, it } from "vitest";
-import { loadSchema } from "../load-schema.js";
-import type { KubeObject } from "../resource.js";
-import { Schema } from "../schema/schema.js";
-import { compileCustomSchema } from "../structural/custom-schema.js";
-import type { JSONSchemaProps } from "../structural/json-schema-props.js";
-import { type ApplyResult, applyConfiguration } from "./apply-configuration.js";
-import { compareFields } from "./compare-fields.js";
-import { FieldShapes } from "./field-shape.js";
-import { InitialFields } from "./initial-fields.js";
-import type { ManagedEntry } from "./managers.js";
-import type { ObjectApiVersion } from "./object-api-version.js";
-import { ownableFields } from "./ownable-fields.js";
+import { loadSchema } from "../load-schema.ts";
+import type { KubeObject } from "../resource.ts";
+import { Schema } from "../schema/schema.ts";
+import { compileCustomSchema } from "../structural/custom-schema.ts";
+import type { JSONSchemaProps } from "../structural/json-schema-props.ts";
+import { type ApplyResult, applyConfiguration } from "./apply-configuration.ts";
+import { compareFields } from "./compare-fields.ts";
+import { FieldShapes } from "./field-shape.ts";
+import { InitialFields } from "./initial-fields.ts";
+import type { ManagedEntry } from "./managers.ts";
+import type { ObjectApiVersion } from "./object-api-version.ts";
+import { ownableFields } from "./ownable-fields.ts";
 
 const ANY_FIELDS = { type: "object", "x-kubernetes-preserve-unknown-fields": true } as const;
 const PORTS: JSONSchemaProps = {

@@ -2,9 +2,9 @@
  * Updates the field owners after a write that is not an apply. The writer becomes the only owner of
  * the fields that it wrote.
  */
-import { difference, type FieldSet, isEmptySet, union } from "./field-set.js";
-import { type FieldManager, isSameManager, type ManagedEntry } from "./managers.js";
-import type { ChangesByVersion } from "./object-api-version.js";
+import { difference, type FieldSet, isEmptySet, union } from "./field-set.ts";
+import { type FieldManager, isSameManager, type ManagedEntry } from "./managers.ts";
+import type { ChangesByVersion } from "./object-api-version.ts";
 
 export interface OwnerUpdate {
   readonly writer: FieldManager;

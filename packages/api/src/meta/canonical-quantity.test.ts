@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { canonicalQuantity, canonicalResource } from "./canonical-quantity.js";
+import { canonicalQuantity, canonicalResource } from "./canonical-quantity.ts";
 
 describe("canonicalQuantity()", () => {
   it.each([

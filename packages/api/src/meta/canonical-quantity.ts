@@ -3,7 +3,7 @@
  * CanonicalizeBytes). That form uses the largest suffix of the same family that keeps the number
  * whole. Equal amounts get equal texts, so a controller that compares the texts restarts nothing.
  */
-import { parseQuantity } from "./quantity.js";
+import { parseQuantity } from "./quantity.ts";
 
 const NANO_PER_UNIT = 1_000_000_000n;
 const NANO_PER_MILLI = 1_000_000n;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseCronSchedule } from "./cron-schedule.js";
+import { parseCronSchedule } from "./cron-schedule.ts";
 
 function fields(text: string) {
   const parsed = parseCronSchedule(text);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { cronTimes, zonedTimeText } from "./cron-times.js";
+import { cronTimes, zonedTimeText } from "./cron-times.ts";
 
 const ms = (text: string): number => Date.parse(text);
 

@@ -7,7 +7,7 @@
  * for the missing hour in spring, and counts once in autumn.
  */
 import { parseDurationMs } from "@sagong/base";
-import { type CronSchedule, parseCronSchedule, timeZonePrefixOf } from "./cron-schedule.js";
+import { type CronSchedule, parseCronSchedule, timeZonePrefixOf } from "./cron-schedule.ts";
 
 export interface CronTimes {
   /** The next time after `afterMs`. Undefined if there is none within five years, for example for February 30. */

@@ -1,10 +1,10 @@
 /** Names, times, addresses, quantities and schedules. */
-export { bytesText, canonicalQuantity } from "./canonical-quantity.js";
-export { type CronTimes, cronTimes, zonedTimeText } from "./cron-times.js";
-export { ageOf, humanDuration } from "./duration.js";
-export { configKeyErrors, variableNameErrors } from "./formats.js";
-export { generateName, safeEncode, sliceSuffix } from "./generate-name.js";
-export { type IpFamily, ipFamilyOf, isLoopback, specialIpError } from "./ip-address.js";
+export { bytesText, canonicalQuantity } from "./canonical-quantity.ts";
+export { type CronTimes, cronTimes, zonedTimeText } from "./cron-times.ts";
+export { ageOf, humanDuration } from "./duration.ts";
+export { configKeyErrors, variableNameErrors } from "./formats.ts";
+export { generateName, safeEncode, sliceSuffix } from "./generate-name.ts";
+export { type IpFamily, ipFamilyOf, isLoopback, specialIpError } from "./ip-address.ts";
 export {
   type IpAddress,
   type IpRange,
@@ -13,17 +13,17 @@ export {
   parseRange,
   rangeHolds,
   rangeText,
-} from "./ip-range.js";
-export { isPrivateIp } from "./is-private-ip.js";
+} from "./ip-range.ts";
+export { isPrivateIp } from "./is-private-ip.ts";
 export {
   dnsLabelError,
   dnsSubdomainError,
   pathSegmentErrors,
   qualifiedNameErrors,
-} from "./names.js";
-export { resolvePercent } from "./percent.js";
-export { toMilliUnits, parseQuantity, toWholeUnits } from "./quantity.js";
-export { removeNodeCommand } from "./remove-node-command.js";
-export { parseSocketAddress, type SocketAddress } from "./socket-address.js";
-export { microTimeText, timeText } from "./time-text.js";
-export { compareVersions, preferredVersions } from "./version-order.js";
+} from "./names.ts";
+export { resolvePercent } from "./percent.ts";
+export { toMilliUnits, parseQuantity, toWholeUnits } from "./quantity.ts";
+export { removeNodeCommand } from "./remove-node-command.ts";
+export { parseSocketAddress, type SocketAddress } from "./socket-address.ts";
+export { microTimeText, timeText } from "./time-text.ts";
+export { compareVersions, preferredVersions } from "./version-order.ts";

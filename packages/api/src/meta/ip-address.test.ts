@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { ipFamilyOf } from "./ip-address.js";
+import { ipFamilyOf } from "./ip-address.ts";
 
 const FAMILIES = new Map([
   [4, "IPv4"],

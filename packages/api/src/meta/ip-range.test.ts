@@ -9,7 +9,7 @@ import {
   rangeError,
   rangeHolds,
   rangeText,
-} from "./ip-range.js";
+} from "./ip-range.ts";
 
 describe("ipText()", () => {
   it.each([

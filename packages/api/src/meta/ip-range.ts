@@ -2,7 +2,7 @@
  * IP addresses and ranges (`10.0.0.0/8`) as numbers, and the validation of their texts
  * (apimachinery, util/validation/ip.go). Pure code cannot use `node:net`.
  */
-import { IP_ERROR, type IpFamily, ipFamilyOf } from "./ip-address.js";
+import { IP_ERROR, type IpFamily, ipFamilyOf } from "./ip-address.ts";
 
 export interface IpAddress {
   readonly family: IpFamily;

@@ -1,4 +1,4 @@
-import { type IpRange, parseIp, parseRange, rangeHolds } from "./ip-range.js";
+import { type IpRange, parseIp, parseRange, rangeHolds } from "./ip-range.ts";
 
 /** Ranges that the internet does not route, among them those that a cluster uses by default. */
 const PRIVATE_RANGES: readonly IpRange[] = [

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { toMilliUnits, parseQuantity, toWholeUnits } from "./quantity.js";
+import { toMilliUnits, parseQuantity, toWholeUnits } from "./quantity.ts";
 
 it("parseQuantity() parses every suffix and form", () => {
   const units = (text: string): number => Number(parseQuantity(text) ?? -1n) / 1e9;

@@ -2,7 +2,7 @@
  * Parses Kubernetes' quantities (`500m`, `2Gi`, `1e3`) exactly, as a whole number of nano-units.
  * Only for comparison, addition and validation; objects keep their original text.
  */
-import { MAX_QUANTITY_CHARACTERS } from "../limits.js";
+import { MAX_QUANTITY_CHARACTERS } from "../limits.ts";
 
 const SUFFIXES: Readonly<Record<string, bigint>> = {
   n: 1n,

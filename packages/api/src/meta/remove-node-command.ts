@@ -1,4 +1,4 @@
-import type { Node } from "../gen/core-v1.js";
+import type { Node } from "../gen/core-v1.ts";
 
 const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 /**

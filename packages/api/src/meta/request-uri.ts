@@ -1,6 +1,6 @@
 /** Parses URLs like Go's `net/url`. A failure is Go's error message. */
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
-import { ipFamilyOf } from "./ip-address.js";
+import { ipFamilyOf } from "./ip-address.ts";
 
 /** The parts of a URL. Only the host is unescaped. */
 export interface UrlParts {

@@ -1,4 +1,4 @@
-import { ipFamilyOf } from "./ip-address.js";
+import { ipFamilyOf } from "./ip-address.ts";
 
 export interface SocketAddress {
   readonly host: string;

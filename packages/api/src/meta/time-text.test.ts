@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { canonicalTime } from "./time-text.js";
+import { canonicalTime } from "./time-text.ts";
 
 describe("canonicalTime()", () => {
   it.each([

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isTimeZone } from "./time-zones.js";
+import { isTimeZone } from "./time-zones.ts";
 
 describe("isTimeZone()", () => {
   it.each(["UTC", "Asia/Seoul", "Asia/Kolkata", "Asia/Calcutta", "EST5EDT", "Etc/GMT+9"])(

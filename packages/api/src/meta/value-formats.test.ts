@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { formatCheck } from "./value-formats.js";
+import { formatCheck } from "./value-formats.ts";
 
 describe("formatCheck()", () => {
   it.each([

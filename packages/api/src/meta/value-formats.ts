@@ -3,10 +3,10 @@
  * (k8s.io/apiextensions-apiserver/pkg/apiserver/validation/formats.go,
  * k8s.io/kube-openapi/pkg/validation/strfmt).
  */
-import { requestUriError } from "../meta/request-uri.js";
-import { ipFamilyOf } from "../meta/ip-address.js";
-import { parseRange } from "../meta/ip-range.js";
-import { canonicalTime } from "../meta/time-text.js";
+import { requestUriError } from "../meta/request-uri.ts";
+import { ipFamilyOf } from "../meta/ip-address.ts";
+import { parseRange } from "../meta/ip-range.ts";
+import { canonicalTime } from "../meta/time-text.ts";
 
 type Check = (text: string) => boolean;
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { compareVersions, isStable, preferredVersions } from "./version-order.js";
+import { compareVersions, isStable, preferredVersions } from "./version-order.ts";
 
 it("compareVersions() sorts stable versions first, then by descending version number", () => {
   const versions = ["v1beta1", "v2", "foo", "v1", "v2alpha1", "v10", "v1beta2", "v3beta1"];

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { loadSchema } from "../load-schema.js";
-import { BUILT_IN_KINDS } from "../kinds/built-in-kinds.js";
-import { DESCRIPTIONS, descriptionOf } from "./descriptions.js";
+import { loadSchema } from "../load-schema.ts";
+import { BUILT_IN_KINDS } from "../kinds/built-in-kinds.ts";
+import { DESCRIPTIONS, descriptionOf } from "./descriptions.ts";
 
 const PACKAGES = [
   "api",

@@ -2,14 +2,14 @@
  * Descriptions for `kubectl explain`. Each kind and each frequently used field has one sentence.
  * Other fields have only a name and a type.
  */
-import { METADATA } from "./descriptions/metadata.js";
-import { NETWORK } from "./descriptions/network.js";
-import { PODS } from "./descriptions/pods.js";
-import { POLICIES } from "./descriptions/policies.js";
-import type { Sentences } from "./descriptions/sentences.js";
-import { SETTINGS } from "./descriptions/settings.js";
-import { STORAGE } from "./descriptions/storage.js";
-import { WORKLOADS } from "./descriptions/workloads.js";
+import { METADATA } from "./descriptions/metadata.ts";
+import { NETWORK } from "./descriptions/network.ts";
+import { PODS } from "./descriptions/pods.ts";
+import { POLICIES } from "./descriptions/policies.ts";
+import type { Sentences } from "./descriptions/sentences.ts";
+import { SETTINGS } from "./descriptions/settings.ts";
+import { STORAGE } from "./descriptions/storage.ts";
+import { WORKLOADS } from "./descriptions/workloads.ts";
 
 /** Fields with the same meaning in every type. */
 const EVERYWHERE: Sentences = {

@@ -1,11 +1,11 @@
 import { decodeUtf8 } from "@sagong/base";
 import { Reader } from "@sagong/rpc/message";
 import { describe, expect, it } from "vitest";
-import { loadSchema } from "../load-schema.js";
-import { BUILT_IN_KINDS } from "../kinds/built-in-kinds.js";
-import { encodeOpenApiV2 } from "./encode-openapi-v2.js";
-import { openApiV2 } from "./openapi-v2.js";
-import type { Document } from "./type-definitions.js";
+import { loadSchema } from "../load-schema.ts";
+import { BUILT_IN_KINDS } from "../kinds/built-in-kinds.ts";
+import { encodeOpenApiV2 } from "./encode-openapi-v2.ts";
+import { openApiV2 } from "./openapi-v2.ts";
+import type { Document } from "./type-definitions.ts";
 
 /** The values of a message's field, by the field's number in OpenAPIv2.proto. */
 function valuesOf(bytes: Uint8Array, field: number): Uint8Array[] {

@@ -3,9 +3,9 @@
  * kubectl requests. Supports the messages and fields that our own document uses. Extensions have no
  * message and are embedded as YAML. JSON is used for them, because JSON is valid YAML.
  */
-import { writeJson } from "../codec/json.js";
+import { writeJson } from "../codec/json.ts";
 import { Writer } from "@sagong/rpc/message";
-import type { Document } from "./type-definitions.js";
+import type { Document } from "./type-definitions.ts";
 
 /** Protobuf wire types. Booleans and integers use wire type 0. */
 const DOUBLE = 1;

@@ -1,9 +1,9 @@
 /** OpenAPI documents. */
-export { encodeOpenApiV2 } from "./encode-openapi-v2.js";
-export { type Dialect, LIST_META, objectProperties, referenceTo } from "./object-properties.js";
-export { openApiV2 } from "./openapi-v2.js";
-export { groupVersionPath, openApiV3 } from "./openapi-v3.js";
-export { withRemoteOpenApi } from "./remote-openapi.js";
+export { encodeOpenApiV2 } from "./encode-openapi-v2.ts";
+export { type Dialect, LIST_META, objectProperties, referenceTo } from "./object-properties.ts";
+export { openApiV2 } from "./openapi-v2.ts";
+export { groupVersionPath, openApiV3 } from "./openapi-v3.ts";
+export { withRemoteOpenApi } from "./remote-openapi.ts";
 export {
   elementOf,
   type GroupVersionKind,
@@ -12,4 +12,4 @@ export {
   type TypeDocument,
   type TypeSchema,
   typeText,
-} from "./type-schema.js";
+} from "./type-schema.ts";

@@ -1,6 +1,6 @@
 /** References between OpenAPI definitions, and the properties that all objects and all lists have. */
-import type { Tree } from "../codec/json-tree.js";
-import { descriptionOf } from "./descriptions.js";
+import type { Tree } from "../codec/json-tree.ts";
+import { descriptionOf } from "./descriptions.ts";
 
 export type Dialect = "v2" | "v3";
 

@@ -2,11 +2,11 @@
  * Builds the OpenAPI v2 document for all served kinds. Clients fall back to it from version 3. For
  * example, kubectl looks up unknown kinds here before it reports that they do not exist.
  */
-import type { Schema } from "../schema/schema.js";
-import type { ServedKind } from "../kinds/kind-definition.js";
-import { groupVersionPath } from "./openapi-v3.js";
-import { referenceTo } from "./object-properties.js";
-import { type Document, listTypeNameOf, typeDefinitions } from "./type-definitions.js";
+import type { Schema } from "../schema/schema.ts";
+import type { ServedKind } from "../kinds/kind-definition.ts";
+import { groupVersionPath } from "./openapi-v3.ts";
+import { referenceTo } from "./object-properties.ts";
+import { type Document, listTypeNameOf, typeDefinitions } from "./type-definitions.ts";
 
 export function openApiV2(schema: Schema, resources: readonly ServedKind[]): Document {
   return {

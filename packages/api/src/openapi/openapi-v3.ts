@@ -3,10 +3,10 @@
  * that kubectl needs for apply, diff and explain, including the query parameters that kubectl looks
  * for.
  */
-import type { Schema } from "../schema/schema.js";
-import type { ServedKind } from "../kinds/kind-definition.js";
-import { referenceTo } from "./object-properties.js";
-import { type Document, listTypeNameOf, typeDefinitions } from "./type-definitions.js";
+import type { Schema } from "../schema/schema.ts";
+import type { ServedKind } from "../kinds/kind-definition.ts";
+import { referenceTo } from "./object-properties.ts";
+import { type Document, listTypeNameOf, typeDefinitions } from "./type-definitions.ts";
 
 /** The path of a group version in the index, for example `api/v1` or `apis/apps/v1`. */
 export function groupVersionPath(resource: {

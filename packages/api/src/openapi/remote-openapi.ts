@@ -3,7 +3,7 @@
  * kind, and the type fields that `encode-openapi-v2.ts` supports. Pure.
  */
 import { isRecord, recordOrEmpty } from "@sagong/base";
-import type { Document } from "./type-definitions.js";
+import type { Document } from "./type-definitions.ts";
 
 export interface RemoteOpenApiV2 {
   readonly paths: Document;

@@ -2,16 +2,16 @@
  * Converts the schema's types to OpenAPI definitions of version 2 or 3. Kubernetes' extensions name
  * each type's kind, and say how its lists and maps are merged.
  */
-import type { ServedKind } from "../kinds/kind-definition.js";
+import type { ServedKind } from "../kinds/kind-definition.ts";
 import {
   type FieldFacts,
   isListType,
   type Schema,
   type TypeFacts,
   type TypeRef,
-} from "../schema/schema.js";
-import { descriptionOf } from "./descriptions.js";
-import { type Dialect, LIST_META, OBJECT_META, referenceTo } from "./object-properties.js";
+} from "../schema/schema.ts";
+import { descriptionOf } from "./descriptions.ts";
+import { type Dialect, LIST_META, OBJECT_META, referenceTo } from "./object-properties.ts";
 
 export type Document = Record<string, unknown>;
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { changedFields } from "./changed-fields.js";
+import { changedFields } from "./changed-fields.ts";
 
 const object = (image: string, more: object = {}) => ({
   metadata: { name: "web", resourceVersion: image, generation: image.length },

@@ -1,7 +1,7 @@
 /** Finds the fields that differ between two versions of an object. Ignores fields that the server manages. Pure. */
 import { isRecord } from "@sagong/base";
-import { equalTrees, type Tree } from "../codec/json-tree.js";
-import { hideChangedValues, isSecret } from "../hide-secret-values.js";
+import { equalTrees, type Tree } from "../codec/json-tree.ts";
+import { hideChangedValues, isSecret } from "../hide-secret-values.ts";
 
 export interface FieldChange {
   /** The path, for example `spec.template.spec.containers[main].image`. */

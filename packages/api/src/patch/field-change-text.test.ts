@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { fieldChangeText } from "./field-change-text.js";
+import { fieldChangeText } from "./field-change-text.ts";
 
 const program = (port: number) =>
   `http.createServer((request, response) => {}).listen(${port}, host)`;

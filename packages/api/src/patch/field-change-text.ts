@@ -1,8 +1,8 @@
 /** Formats a changed field as one line of text. Pure. */
 import { formatCount, escapeLine } from "@sagong/base";
-import { writeJson } from "../codec/json.js";
-import type { FieldChange } from "./changed-fields.js";
-import { type TextDifference, textDifferences, type TextRange } from "./text-differences.js";
+import { writeJson } from "../codec/json.ts";
+import type { FieldChange } from "./changed-fields.ts";
+import { type TextDifference, textDifferences, type TextRange } from "./text-differences.ts";
 
 const MAX_LENGTH = 60;
 /** Number of equal characters that are shown on each side of a difference between long values. */

@@ -1,8 +1,8 @@
 /** Patches, and differences between objects. */
-export { changedFields, type FieldChange } from "./changed-fields.js";
-export { fieldChangeText } from "./field-change-text.js";
-export { jsonPatch, jsonPatchInSteps, PatchTestError } from "./json-patch.js";
-export { mergePatch, mergePatchBetween } from "./merge-patch.js";
-export { type PatchField, patchFieldOf } from "./patch-field.js";
-export { strategicMergePatch, strategicMergePatchInSteps } from "./strategic-merge-patch.js";
-export { unmarkWholeFloats, markWholeFloats } from "./whole-floats.js";
+export { changedFields, type FieldChange } from "./changed-fields.ts";
+export { fieldChangeText } from "./field-change-text.ts";
+export { jsonPatch, jsonPatchInSteps, PatchTestError } from "./json-patch.ts";
+export { mergePatch, mergePatchBetween } from "./merge-patch.ts";
+export { type PatchField, patchFieldOf } from "./patch-field.ts";
+export { strategicMergePatch, strategicMergePatchInSteps } from "./strategic-merge-patch.ts";
+export { unmarkWholeFloats, markWholeFloats } from "./whole-floats.ts";

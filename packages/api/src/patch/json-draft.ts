@@ -3,8 +3,8 @@
  * list is copied once, before its first change. Unchanged parts are shared with the original.
  */
 import { isRecord } from "@sagong/base";
-import { ApiError } from "../api-status.js";
-import { fieldOf } from "../codec/json-tree.js";
+import { ApiError } from "../api-status.ts";
+import { fieldOf } from "../codec/json-tree.ts";
 
 export type JsonPath = readonly string[];
 

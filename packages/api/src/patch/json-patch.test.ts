@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { MAX_PATCH_OPERATIONS } from "../limits.js";
-import { jsonPatch } from "./json-patch.js";
+import { MAX_PATCH_OPERATIONS } from "../limits.ts";
+import { jsonPatch } from "./json-patch.ts";
 
 it("reads each field of the document a fixed number of times, however long the patch is", () => {
   let reads = 0;

@@ -3,13 +3,13 @@
  * document.
  */
 import { isRecord } from "@sagong/base";
-import { ApiError, badRequest } from "../api-status.js";
-import { checkTreeSize } from "../codec/check-size.js";
-import { writeJson } from "../codec/json.js";
-import { copyTree, equalTrees } from "../codec/json-tree.js";
-import { MAX_COPIED_BYTES, MAX_PATCH_OPERATIONS } from "../limits.js";
-import { runWithoutPauses, type Steps } from "../steps.js";
-import { JsonDraft, type JsonPath } from "./json-draft.js";
+import { ApiError, badRequest } from "../api-status.ts";
+import { checkTreeSize } from "../codec/check-size.ts";
+import { writeJson } from "../codec/json.ts";
+import { copyTree, equalTrees } from "../codec/json-tree.ts";
+import { MAX_COPIED_BYTES, MAX_PATCH_OPERATIONS } from "../limits.ts";
+import { runWithoutPauses, type Steps } from "../steps.ts";
+import { JsonDraft, type JsonPath } from "./json-draft.ts";
 
 /** Applies the patch. Throws `ApiError` if the patch is malformed or does not fit the document. */
 export function jsonPatch(document: unknown, patch: unknown): unknown {

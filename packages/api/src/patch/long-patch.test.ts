@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { loadSchema } from "../load-schema.js";
-import { strategicMergePatchInSteps } from "./strategic-merge-patch.js";
+import { loadSchema } from "../load-schema.ts";
+import { strategicMergePatchInSteps } from "./strategic-merge-patch.ts";
 
 function countPauses(length: number): number {
   const env = Array.from({ length }, (_, i) => ({ name: `k${i}` }));

@@ -1,10 +1,10 @@
 /** Merges lists for strategic merge patches: sets of scalars, and lists whose items have a key. */
 import { isRecord } from "@sagong/base";
-import { plainError } from "../api-status.js";
-import { writeJson } from "../codec/json.js";
-import type { Tree } from "../codec/json-tree.js";
-import type { StepCounter, Steps } from "../steps.js";
-import { sortMergedList, firstPositionsOf } from "./element-order.js";
+import { plainError } from "../api-status.ts";
+import { writeJson } from "../codec/json.ts";
+import type { Tree } from "../codec/json-tree.ts";
+import type { StepCounter, Steps } from "../steps.ts";
+import { sortMergedList, firstPositionsOf } from "./element-order.ts";
 
 export function mergeScalars(
   live: readonly unknown[],

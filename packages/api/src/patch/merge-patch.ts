@@ -1,6 +1,6 @@
 /** JSON merge patch (RFC 7386), with Kubernetes' handling of null in lists. */
 import { isRecord } from "@sagong/base";
-import { equalTrees, fieldOf, type Tree } from "../codec/json-tree.js";
+import { equalTrees, fieldOf, type Tree } from "../codec/json-tree.ts";
 
 export function mergePatch(document: unknown, patch: unknown): unknown {
   if (Array.isArray(patch)) return withoutNulls(patch);

@@ -1,5 +1,5 @@
 /** Properties of a field that determine how strategic merge patches are created and applied. */
-import type { FieldFacts, Schema, TypeRef } from "../schema/schema.js";
+import type { FieldFacts, Schema, TypeRef } from "../schema/schema.ts";
 
 export interface PatchField {
   /** The type of the field, or of its items if it is a list. */

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { parseJson } from "../codec/parse-json.js";
-import { jsonPatch } from "./json-patch.js";
-import { compareFields } from "../managed-fields/compare-fields.js";
-import { mergePatch, mergePatchBetween } from "./merge-patch.js";
-import { unmarkWholeFloats, markWholeFloats } from "./whole-floats.js";
+import { parseJson } from "../codec/parse-json.ts";
+import { jsonPatch } from "./json-patch.ts";
+import { compareFields } from "../managed-fields/compare-fields.ts";
+import { mergePatch, mergePatchBetween } from "./merge-patch.ts";
+import { unmarkWholeFloats, markWholeFloats } from "./whole-floats.ts";
 
 it("mergePatch() removes fields set to null, and replaces lists", () => {
   expect(

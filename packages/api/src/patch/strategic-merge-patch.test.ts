@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { Schema, type SchemaFacts } from "../schema/schema.js";
-import { strategicMergePatch } from "./strategic-merge-patch.js";
+import { Schema, type SchemaFacts } from "../schema/schema.ts";
+import { strategicMergePatch } from "./strategic-merge-patch.ts";
 
 const schema = new Schema(
   JSON.parse(

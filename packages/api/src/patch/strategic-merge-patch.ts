@@ -10,22 +10,22 @@
  * The document itself is never changed. The result shares its unchanged parts.
  */
 import { isRecord } from "@sagong/base";
-import { badRequest, plainError } from "../api-status.js";
-import { checkTreeSize } from "../codec/check-size.js";
-import { writeJson } from "../codec/json.js";
-import type { Tree } from "../codec/json-tree.js";
-import { MAX_REMERGED_VALUES, tooManyError } from "../limits.js";
-import type { Schema, TypeRef } from "../schema/schema.js";
-import { runWithoutPauses, StepCounter, type Steps } from "../steps.js";
-import { sortMergedList } from "./element-order.js";
+import { badRequest, plainError } from "../api-status.ts";
+import { checkTreeSize } from "../codec/check-size.ts";
+import { writeJson } from "../codec/json.ts";
+import type { Tree } from "../codec/json-tree.ts";
+import { MAX_REMERGED_VALUES, tooManyError } from "../limits.ts";
+import type { Schema, TypeRef } from "../schema/schema.ts";
+import { runWithoutPauses, StepCounter, type Steps } from "../steps.ts";
+import { sortMergedList } from "./element-order.ts";
 import {
   keyOfItem,
   liveOrder,
   mergeListsByKey,
   mergeScalars,
   assertPatchOrder,
-} from "./merge-lists.js";
-import { type PatchField, patchFieldOf } from "./patch-field.js";
+} from "./merge-lists.ts";
+import { type PatchField, patchFieldOf } from "./patch-field.ts";
 
 const ORDER = "$setElementOrder/";
 const DELETE_SCALARS = "$deleteFromPrimitiveList/";

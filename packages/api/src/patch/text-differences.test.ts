@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { textDifferences } from "./text-differences.js";
+import { textDifferences } from "./text-differences.ts";
 
 /**
  * Marks each difference in the text as `[old|new]`. The differences must turn the old text into the

@@ -4,8 +4,8 @@
  * number.
  */
 import { isRecord } from "@sagong/base";
-import { numberOf } from "../codec/integer.js";
-import { childPath, type WholeFloats } from "../codec/json-parser.js";
+import { numberOf } from "../codec/integer.ts";
+import { childPath, type WholeFloats } from "../codec/json-parser.ts";
 
 /** Replaces each whole float with a symbol. Equal texts get the same symbol. */
 export function markWholeFloats(tree: unknown, wholeFloats: WholeFloats): unknown {

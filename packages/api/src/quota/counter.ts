@@ -5,14 +5,14 @@
  * The counter of a kind is beside the kind (`kinds/core/pod-quota.ts`). This file selects it by name
  * and does not import the kinds' definitions, which would cost the controller manager 4 MB of memory.
  */
-import { qualifiedResource } from "../api-status.js";
-import type { ScopedResourceSelectorRequirement } from "../gen/core-v1.js";
-import type { KubeObject, Resource } from "../resource.js";
-import type { ResourceList } from "../types/pod-totals.js";
-import { CLAIM_COUNTER } from "./persistent-volume-claim-quota.js";
-import { POD_COUNTER } from "./pod-quota.js";
-import { RESOURCE_CLAIM_COUNTER } from "./resource-claim-quota.js";
-import { SERVICE_COUNTER } from "./service-quota.js";
+import { qualifiedResource } from "../api-status.ts";
+import type { ScopedResourceSelectorRequirement } from "../gen/core-v1.ts";
+import type { KubeObject, Resource } from "../resource.ts";
+import type { ResourceList } from "../types/pod-totals.ts";
+import { CLAIM_COUNTER } from "./persistent-volume-claim-quota.ts";
+import { POD_COUNTER } from "./pod-quota.ts";
+import { RESOURCE_CLAIM_COUNTER } from "./resource-claim-quota.ts";
+import { SERVICE_COUNTER } from "./service-quota.ts";
 
 export interface QuotaCounter<T extends KubeObject = KubeObject> {
   /** Whether this name in a quota's `hard` limits applies to objects of this kind. */

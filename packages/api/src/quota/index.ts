@@ -1,5 +1,5 @@
 /** Usage that counts against a resource quota. */
-export { counterOf, mayGrow, type QuotaCounter } from "./counter.js";
-export { type CountedObjects, quotaStatus } from "./quota-status.js";
-export { growthOf, pickResources, sumOf } from "./resource-list.js";
-export { quotaAppliesTo } from "./scopes.js";
+export { counterOf, mayGrow, type QuotaCounter } from "./counter.ts";
+export { type CountedObjects, quotaStatus } from "./quota-status.ts";
+export { growthOf, pickResources, sumOf } from "./resource-list.ts";
+export { quotaAppliesTo } from "./scopes.ts";

@@ -1,10 +1,10 @@
 /** Computes how much of a resource quota a persistent volume claim uses. */
-import type { PersistentVolumeClaim } from "../gen/core-v1.js";
-import { toWholeUnits } from "../meta/quantity.js";
-import { matchesLabels } from "../selectors/label-selector.js";
-import { amountOf } from "../types/resource-requirements.js";
-import { classNameOf } from "../types/storage-class-name.js";
-import type { QuotaCounter } from "./counter.js";
+import type { PersistentVolumeClaim } from "../gen/core-v1.ts";
+import { toWholeUnits } from "../meta/quantity.ts";
+import { matchesLabels } from "../selectors/label-selector.ts";
+import { amountOf } from "../types/resource-requirements.ts";
+import { classNameOf } from "../types/storage-class-name.ts";
+import type { QuotaCounter } from "./counter.ts";
 
 /**
  * The infix of quota names for one storage class:

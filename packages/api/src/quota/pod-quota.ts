@@ -2,16 +2,16 @@
  * Computes how much of a quota a pod uses. Its requests and limits count until it has ended.
  * Afterwards it counts only as a stored object (`count/pods`).
  */
-import type { Container, Pod, PodAffinityTerm } from "../gen/core-v1.js";
-import { findBy } from "../list-search.js";
-import { qosClass } from "../pod-qos.js";
-import { hasEnded } from "../pod-state.js";
-import { matchesLabels } from "../selectors/label-selector.js";
-import { podTotals, type ResourceList } from "../types/pod-totals.js";
-import { isExtendedResource, isHugePages } from "../types/resource-name.js";
-import { amountOf } from "../types/resource-requirements.js";
-import type { QuotaCounter } from "./counter.js";
-import { largestOf, sumOf } from "./resource-list.js";
+import type { Container, Pod, PodAffinityTerm } from "../gen/core-v1.ts";
+import { findBy } from "../list-search.ts";
+import { qosClass } from "../pod-qos.ts";
+import { hasEnded } from "../pod-state.ts";
+import { matchesLabels } from "../selectors/label-selector.ts";
+import { podTotals, type ResourceList } from "../types/pod-totals.ts";
+import { isExtendedResource, isHugePages } from "../types/resource-name.ts";
+import { amountOf } from "../types/resource-requirements.ts";
+import type { QuotaCounter } from "./counter.ts";
+import { largestOf, sumOf } from "./resource-list.ts";
 
 const COMPUTE = ["cpu", "memory", "ephemeral-storage"];
 const NAMES = [

@@ -1,9 +1,9 @@
 /** Calculates a quota's status from all existing objects (pkg/quota/v1 CalculateUsage). Pure. */
-import type { ResourceQuota, ResourceQuotaStatus } from "../gen/core-v1.js";
-import type { QuotaCounter } from "./counter.js";
-import { pickResources, sumOf } from "./resource-list.js";
-import { scopesOf } from "./scopes.js";
-import type { KubeObject } from "../resource.js";
+import type { ResourceQuota, ResourceQuotaStatus } from "../gen/core-v1.ts";
+import type { QuotaCounter } from "./counter.ts";
+import { pickResources, sumOf } from "./resource-list.ts";
+import { scopesOf } from "./scopes.ts";
+import type { KubeObject } from "../resource.ts";
 
 /** The objects of one kind in the quota's namespace. */
 export interface CountedObjects {

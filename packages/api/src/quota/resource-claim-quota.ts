@@ -1,7 +1,7 @@
-import type { DeviceRequest, ResourceClaim } from "../gen/resource-v1.js";
-import type { ResourceList } from "../types/pod-totals.js";
-import type { QuotaCounter } from "./counter.js";
-import { largestOf, sumOf } from "./resource-list.js";
+import type { DeviceRequest, ResourceClaim } from "../gen/resource-v1.ts";
+import type { ResourceList } from "../types/pod-totals.ts";
+import type { QuotaCounter } from "./counter.ts";
+import { largestOf, sumOf } from "./resource-list.ts";
 
 const COUNT = "count/resourceclaims.resource.k8s.io";
 /** Suffix of the names for a single device class: `gpu.deviceclass.resource.k8s.io/devices`. */

@@ -1,7 +1,7 @@
 /** Arithmetic on resource lists. Results keep the format of the input. Pure. */
-import { formatInSameNotation } from "../meta/canonical-quantity.js";
-import type { ResourceList } from "../types/pod-totals.js";
-import { amountOf } from "../types/resource-requirements.js";
+import { formatInSameNotation } from "../meta/canonical-quantity.ts";
+import type { ResourceList } from "../types/pod-totals.ts";
+import { amountOf } from "../types/resource-requirements.ts";
 
 export function sumOf(lists: Iterable<ResourceList>): ResourceList {
   const sums = new Map<string, { amount: bigint; like: string }>();

@@ -1,6 +1,6 @@
-import type { ResourceQuota, ScopedResourceSelectorRequirement } from "../gen/core-v1.js";
-import type { KubeObject } from "../resource.js";
-import type { QuotaCounter } from "./counter.js";
+import type { ResourceQuota, ScopedResourceSelectorRequirement } from "../gen/core-v1.ts";
+import type { KubeObject } from "../resource.ts";
+import type { QuotaCounter } from "./counter.ts";
 
 export function scopesOf(
   spec: ResourceQuota["spec"],

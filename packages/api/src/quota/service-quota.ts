@@ -1,5 +1,5 @@
-import type { Service } from "../gen/core-v1.js";
-import type { QuotaCounter } from "./counter.js";
+import type { Service } from "../gen/core-v1.ts";
+import type { QuotaCounter } from "./counter.ts";
 
 const NAMES = ["count/services", "services", "services.loadbalancers", "services.nodeports"];
 

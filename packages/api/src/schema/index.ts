@@ -1,3 +1,3 @@
 /** The types of all fields. */
-export { isListType, Schema, type TypeFacts, type TypeRef } from "./schema.js";
-export { ServerSchema } from "./server-schema.js";
+export { isListType, Schema, type TypeFacts, type TypeRef } from "./schema.ts";
+export { ServerSchema } from "./server-schema.ts";

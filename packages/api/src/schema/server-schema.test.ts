@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { loadSchema } from "../load-schema.js";
-import { ServerSchema } from "./server-schema.js";
+import { loadSchema } from "../load-schema.ts";
+import { ServerSchema } from "./server-schema.ts";
 
 const KIND = { group: "example.com", version: "v1", kind: "Widget" };
 const META = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";

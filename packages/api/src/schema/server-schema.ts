@@ -2,7 +2,7 @@
  * The types of one server. Built-in types are shared by all servers in a process. Custom resource
  * types are added and removed at run time.
  */
-import { type FieldTypes, Schema, type TypeFacts } from "./schema.js";
+import { type FieldTypes, Schema, type TypeFacts } from "./schema.ts";
 
 export class ServerSchema extends Schema {
   readonly #shared: Schema;

@@ -1,4 +1,4 @@
-import { isListType, type Schema, type TypeRef } from "./schema.js";
+import { isListType, type Schema, type TypeRef } from "./schema.ts";
 
 const SCALARS: ReadonlyMap<string, unknown> = new Map<string, unknown>([
   ["string", ""],

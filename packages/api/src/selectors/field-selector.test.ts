@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { BUILT_IN_KINDS } from "../kinds/built-in-kinds.js";
-import { type KindDefinition, isReview } from "../kinds/kind-definition.js";
-import type { KubeObject } from "../resource.js";
-import { parseFieldSelector } from "./field-selector.js";
+import { BUILT_IN_KINDS } from "../kinds/built-in-kinds.ts";
+import { type KindDefinition, isReview } from "../kinds/kind-definition.ts";
+import type { KubeObject } from "../resource.ts";
+import { parseFieldSelector } from "./field-selector.ts";
 
 function kindOf(resource: string): KindDefinition {
   const kind = BUILT_IN_KINDS.find((one) => one.resource === resource);

@@ -4,8 +4,8 @@
  * a field, `=`, `==` or `!=`, and a value. In a value, `\` escapes a comma, an equals sign and
  * itself.
  */
-import { badRequest, isApiError } from "../api-status.js";
-import type { KubeObject } from "../resource.js";
+import { badRequest, isApiError } from "../api-status.ts";
+import type { KubeObject } from "../resource.ts";
 
 export type FieldMatcher = (object: KubeObject) => boolean;
 

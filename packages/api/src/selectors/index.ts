@@ -7,14 +7,14 @@ export {
   parseFieldSelectorWith,
   requiredValueOf,
   type SelectableField,
-} from "./field-selector.js";
-export type { Labels } from "./label-requirement.js";
+} from "./field-selector.ts";
+export type { Labels } from "./label-requirement.ts";
 export {
   type LabelMatcher,
   labelMatcher,
   matchesLabels,
   parseLabelSelector,
   selectorText,
-} from "./label-selector.js";
-export { matchesTerm } from "./node-selector.js";
-export { parseLabelRequirements } from "./parse-label-requirements.js";
+} from "./label-selector.ts";
+export { matchesTerm } from "./node-selector.ts";
+export { parseLabelRequirements } from "./parse-label-requirements.ts";

@@ -1,6 +1,6 @@
 /** A single condition of a label selector. A selector matches if all its conditions do. */
-import { isIn } from "../list-search.js";
-import { parseInt64 } from "../meta/int64.js";
+import { isIn } from "../list-search.ts";
+import { parseInt64 } from "../meta/int64.ts";
 
 export type Labels = Readonly<Record<string, string>> | undefined;
 

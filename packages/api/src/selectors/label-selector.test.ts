@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { matchesLabels, parseLabelSelector, selectorText } from "./label-selector.js";
+import { matchesLabels, parseLabelSelector, selectorText } from "./label-selector.ts";
 
 describe("parseLabelSelector()", () => {
   it.each<readonly [string, Readonly<Record<string, string>>, boolean]>([

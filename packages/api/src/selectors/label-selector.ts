@@ -1,9 +1,9 @@
 /** Label selectors as text (`a=b,c in (d,e),!f,g>1`) and as objects. */
-import type { LabelSelector } from "../gen/meta-v1.js";
-import { type LabelRequirement, type Labels, meetsRequirement } from "./label-requirement.js";
-import { parseLabelRequirements } from "./parse-label-requirements.js";
+import type { LabelSelector } from "../gen/meta-v1.ts";
+import { type LabelRequirement, type Labels, meetsRequirement } from "./label-requirement.ts";
+import { parseLabelRequirements } from "./parse-label-requirements.ts";
 
-export type { Labels } from "./label-requirement.js";
+export type { Labels } from "./label-requirement.ts";
 export type LabelMatcher = (labels: Labels) => boolean;
 
 /** Parses a selector. An empty text matches everything. Throws `ApiError` BadRequest if the text is malformed. */

@@ -1,7 +1,7 @@
 import { nodeOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
-import type { NodeSelectorRequirement, NodeSelectorTerm } from "../gen/core-v1.js";
-import { matchesTerm } from "./node-selector.js";
+import type { NodeSelectorRequirement, NodeSelectorTerm } from "../gen/core-v1.ts";
+import { matchesTerm } from "./node-selector.ts";
 
 const NODE = nodeOf("node-1", { labels: { foo: "bar", count: "10", name: "x" } });
 

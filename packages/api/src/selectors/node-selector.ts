@@ -1,6 +1,6 @@
 /** Checks whether a NodeSelectorTerm matches a node (core/v1). Pure. */
-import type { Node, NodeSelectorRequirement, NodeSelectorTerm } from "../gen/core-v1.js";
-import { parseInt64 } from "../meta/int64.js";
+import type { Node, NodeSelectorRequirement, NodeSelectorTerm } from "../gen/core-v1.ts";
+import { parseInt64 } from "../meta/int64.ts";
 
 /** Whether all expressions of the term match. An empty term matches nothing. */
 export function matchesTerm(

@@ -7,10 +7,10 @@
  *
  * Spaces only separate tokens. `in` and `notin` can also be keys and values.
  */
-import { badRequest } from "../api-status.js";
-import { parseInt64 } from "../meta/int64.js";
-import { labelValueErrors, qualifiedNameErrors } from "../meta/names.js";
-import type { LabelRequirement } from "./label-requirement.js";
+import { badRequest } from "../api-status.ts";
+import { parseInt64 } from "../meta/int64.ts";
+import { labelValueErrors, qualifiedNameErrors } from "../meta/names.ts";
+import type { LabelRequirement } from "./label-requirement.ts";
 
 /** Parses the text. Throws `ApiError` BadRequest. */
 export function parseLabelRequirements(text: string): readonly LabelRequirement[] {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { FieldErrors } from "../validation/field-errors.js";
-import type { JSONSchemaProps, ValidationRule } from "./json-schema-props.js";
-import { structuralNode } from "./structural-node.js";
-import { ValidationRules } from "./cel-validation-rules.js";
+import { FieldErrors } from "../validation/field-errors.ts";
+import type { JSONSchemaProps, ValidationRule } from "./json-schema-props.ts";
+import { structuralNode } from "./structural-node.ts";
+import { ValidationRules } from "./cel-validation-rules.ts";
 
 const PROPERTIES: NonNullable<JSONSchemaProps["properties"]> = {
   min: { type: "integer" },

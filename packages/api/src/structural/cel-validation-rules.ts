@@ -4,19 +4,19 @@
  * (k8s.io/apiextensions-apiserver/pkg/apiserver/schema/cel/validation.go).
  */
 import { isRecord } from "@sagong/base";
-import type { Program } from "../cel/language/compile.js";
-import type { TypeProvider } from "../cel/language/environment.js";
-import { CostExceeded, type Inputs } from "../cel/language/run.js";
-import { CelError, NO_OVERLOAD, Optional, type Value } from "../cel/language/values.js";
-import { isInteger } from "../codec/integer.js";
-import { equalTrees } from "../codec/json-tree.js";
-import { runWithoutPauses, type Steps } from "../steps.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import { type CompiledRule, RuleCompiler } from "./compile-rule.js";
-import { type DeclaredSchema, declaredSchema, schemaTypeProvider } from "./declared-schema.js";
-import { previousItemFinder } from "./previous-items.js";
-import { schemaValue } from "./schema-values.js";
-import type { StructuralNode } from "./structural-node.js";
+import type { Program } from "../cel/language/compile.ts";
+import type { TypeProvider } from "../cel/language/environment.ts";
+import { CostExceeded, type Inputs } from "../cel/language/run.ts";
+import { CelError, NO_OVERLOAD, Optional, type Value } from "../cel/language/values.ts";
+import { isInteger } from "../codec/integer.ts";
+import { equalTrees } from "../codec/json-tree.ts";
+import { runWithoutPauses, type Steps } from "../steps.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import { type CompiledRule, RuleCompiler } from "./compile-rule.ts";
+import { type DeclaredSchema, declaredSchema, schemaTypeProvider } from "./declared-schema.ts";
+import { previousItemFinder } from "./previous-items.ts";
+import { schemaValue } from "./schema-values.ts";
+import type { StructuralNode } from "./structural-node.ts";
 
 /** Maximum cost of one evaluation (PerCallLimit). */
 const MAX_CALL_COST = 1_000_000;

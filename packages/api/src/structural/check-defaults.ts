@@ -2,13 +2,13 @@
  * Validates each default against its own schema. An invalid default would block the creation of
  * every object that uses it.
  */
-import { equalTrees } from "../codec/json-tree.js";
-import { FieldErrors } from "../validation/field-errors.js";
-import { ValidationRules } from "./cel-validation-rules.js";
-import { pruneDefault } from "./prune.js";
-import { hasDefault, type StructuralNode } from "./structural-node.js";
-import { checkUniqueItems } from "./unique-items.js";
-import { checkValue, ValueRules } from "./value-rules.js";
+import { equalTrees } from "../codec/json-tree.ts";
+import { FieldErrors } from "../validation/field-errors.ts";
+import { ValidationRules } from "./cel-validation-rules.ts";
+import { pruneDefault } from "./prune.ts";
+import { hasDefault, type StructuralNode } from "./structural-node.ts";
+import { checkUniqueItems } from "./unique-items.ts";
+import { checkValue, ValueRules } from "./value-rules.ts";
 
 export function checkDefaults(node: StructuralNode, path: string, errors: FieldErrors): void {
   if (!node.hasDefaults) return;

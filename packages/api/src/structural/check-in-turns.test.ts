@@ -1,9 +1,9 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { largeSchema } from "../testing/large-schema.js";
-import { FieldErrors } from "../validation/field-errors.js";
-import { checkCustomSchema, precheckWithPauses } from "./check-schema-once.js";
-import type { JSONSchemaProps } from "./json-schema-props.js";
-import { loadSchemaRules } from "./load-schema-rules.js";
+import { largeSchema } from "../testing/large-schema.ts";
+import { FieldErrors } from "../validation/field-errors.ts";
+import { checkCustomSchema, precheckWithPauses } from "./check-schema-once.ts";
+import type { JSONSchemaProps } from "./json-schema-props.ts";
+import { loadSchemaRules } from "./load-schema-rules.ts";
 
 beforeAll(loadSchemaRules);
 

@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { FieldErrors } from "../validation/field-errors.js";
-import { checkCustomSchema } from "./check-schema-once.js";
-import { loadSchemaRules } from "./load-schema-rules.js";
-import type { JSONSchemaProps } from "./json-schema-props.js";
+import { FieldErrors } from "../validation/field-errors.ts";
+import { checkCustomSchema } from "./check-schema-once.ts";
+import { loadSchemaRules } from "./load-schema-rules.ts";
+import type { JSONSchemaProps } from "./json-schema-props.ts";
 
 beforeAll(loadSchemaRules);
 

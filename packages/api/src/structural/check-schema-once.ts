@@ -3,10 +3,10 @@
  * it is served, always with the same schema, so a valid schema is not checked again. Call
  * `loadSchemaRules()` first.
  */
-import { equalTrees } from "../codec/json-tree.js";
-import { FieldErrors } from "../validation/field-errors.js";
-import type { JSONSchemaProps } from "./json-schema-props.js";
-import { schemaRules } from "./load-schema-rules.js";
+import { equalTrees } from "../codec/json-tree.ts";
+import { FieldErrors } from "../validation/field-errors.ts";
+import type { JSONSchemaProps } from "./json-schema-props.ts";
+import { schemaRules } from "./load-schema-rules.ts";
 
 const sound = new WeakSet<JSONSchemaProps>();
 /** The most recent valid schemas. An equal schema is not checked again. */

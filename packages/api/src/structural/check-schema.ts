@@ -1,11 +1,11 @@
 /** Validates the schema of a CustomResourceDefinition. */
-import type { FieldErrors } from "../validation/field-errors.js";
-import { checkDefaults, checkDefaultsByRules } from "./check-defaults.js";
-import type { JSONSchemaProps } from "./json-schema-props.js";
-import { RuleCostChecker } from "./rule-costs.js";
-import { checkSchemaRules } from "./schema-rules.js";
-import { checkStructure } from "./check-structure.js";
-import { structuralNode } from "./structural-node.js";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import { checkDefaults, checkDefaultsByRules } from "./check-defaults.ts";
+import type { JSONSchemaProps } from "./json-schema-props.ts";
+import { RuleCostChecker } from "./rule-costs.ts";
+import { checkSchemaRules } from "./schema-rules.ts";
+import { checkStructure } from "./check-structure.ts";
+import { structuralNode } from "./structural-node.ts";
 
 /**
  * Checks the schema. `path` is its place: `spec.versions[0].schema.openAPIV3Schema`. This can take

@@ -4,11 +4,11 @@
  * (k8s.io/apiextensions-apiserver/pkg/apiserver/schema/validation.go).
  */
 import { isRecord } from "@sagong/base";
-import { CelError } from "../cel/language/values.js";
-import { compilePattern } from "../cel/standard/pattern.js";
-import { equalTrees } from "../codec/json-tree.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import type { JSONSchemaProps } from "./json-schema-props.js";
+import { CelError } from "../cel/language/values.ts";
+import { compilePattern } from "../cel/standard/pattern.ts";
+import { equalTrees } from "../codec/json-tree.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import type { JSONSchemaProps } from "./json-schema-props.ts";
 
 type Level = "field" | "item" | "root";
 

@@ -1,12 +1,12 @@
 /** Compiles a rule of `x-kubernetes-validations` against the types of its value (schema/cel/compilation.go). */
-import { kubernetesEnvironment } from "../cel/expression.js";
-import { compile, type Program } from "../cel/language/compile.js";
-import { type Environment, extend, type TypeProvider } from "../cel/language/environment.js";
-import { estimateCost } from "../cel/language/estimate.js";
-import { type CelType, optionalOf } from "../cel/language/types.js";
-import type { DeclaredSchema } from "./declared-schema.js";
-import type { ValidationRule } from "./json-schema-props.js";
-import { ruleFieldPath } from "./rule-field-path.js";
+import { kubernetesEnvironment } from "../cel/expression.ts";
+import { compile, type Program } from "../cel/language/compile.ts";
+import { type Environment, extend, type TypeProvider } from "../cel/language/environment.ts";
+import { estimateCost } from "../cel/language/estimate.ts";
+import { type CelType, optionalOf } from "../cel/language/types.ts";
+import type { DeclaredSchema } from "./declared-schema.ts";
+import type { ValidationRule } from "./json-schema-props.ts";
+import { ruleFieldPath } from "./rule-field-path.ts";
 
 export interface CompiledRule {
   readonly rule: ValidationRule;

@@ -1,9 +1,9 @@
 /** Exposes a custom kind as CEL types, for the type checks of admission policies. */
-import type { TypeProvider } from "../cel/language/environment.js";
-import { structType } from "../cel/language/types.js";
-import { declaredSchema, schemaTypeProvider } from "./declared-schema.js";
-import type { JSONSchemaProps } from "./json-schema-props.js";
-import { structuralNode } from "./structural-node.js";
+import type { TypeProvider } from "../cel/language/environment.ts";
+import { structType } from "../cel/language/types.ts";
+import { declaredSchema, schemaTypeProvider } from "./declared-schema.ts";
+import type { JSONSchemaProps } from "./json-schema-props.ts";
+import { structuralNode } from "./structural-node.ts";
 
 const OBJECT_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
 

@@ -1,12 +1,12 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { loadSchema } from "../load-schema.js";
-import { checkFields } from "../codec/check-fields.js";
-import { Schema } from "../schema/schema.js";
-import { runWithoutPauses } from "../steps.js";
-import { FieldErrors } from "../validation/field-errors.js";
-import { compileCustomSchema, type CustomSchema } from "./custom-schema.js";
-import { loadSchemaRules } from "./load-schema-rules.js";
-import type { JSONSchemaProps } from "./json-schema-props.js";
+import { loadSchema } from "../load-schema.ts";
+import { checkFields } from "../codec/check-fields.ts";
+import { Schema } from "../schema/schema.ts";
+import { runWithoutPauses } from "../steps.ts";
+import { FieldErrors } from "../validation/field-errors.ts";
+import { compileCustomSchema, type CustomSchema } from "./custom-schema.ts";
+import { loadSchemaRules } from "./load-schema-rules.ts";
+import type { JSONSchemaProps } from "./json-schema-props.ts";
 
 beforeAll(loadSchemaRules);
 

@@ -1,15 +1,15 @@
 /** The schema of one version of a custom resource, compiled once. Prunes, completes and validates objects. */
-import type { KubeObject } from "../resource.js";
-import type { TypeFacts } from "../schema/schema.js";
-import type { Steps } from "../steps.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import { fillDefaults } from "./fill-defaults.js";
-import type { JSONSchemaProps } from "./json-schema-props.js";
-import { schemaRules } from "./load-schema-rules.js";
-import type { ObjectRules } from "./object-rules.js";
-import { prune } from "./prune.js";
-import { type CustomKind, schemaTypes } from "./type-tables.js";
-import { structuralNode } from "./structural-node.js";
+import type { KubeObject } from "../resource.ts";
+import type { TypeFacts } from "../schema/schema.ts";
+import type { Steps } from "../steps.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import { fillDefaults } from "./fill-defaults.ts";
+import type { JSONSchemaProps } from "./json-schema-props.ts";
+import { schemaRules } from "./load-schema-rules.ts";
+import type { ObjectRules } from "./object-rules.ts";
+import { prune } from "./prune.ts";
+import { type CustomKind, schemaTypes } from "./type-tables.ts";
+import { structuralNode } from "./structural-node.ts";
 
 export interface CustomSchema {
   /**

@@ -2,7 +2,7 @@
  * Converts a schema to CEL types with maximum sizes. This allows type checks and cost estimates
  * before any object exists (k8s.io/apiserver/pkg/cel/common/schemas.go).
  */
-import { NO_TYPES, type Shape, type TypeProvider } from "../cel/language/environment.js";
+import { NO_TYPES, type Shape, type TypeProvider } from "../cel/language/environment.ts";
 import {
   BOOL,
   BYTES,
@@ -16,8 +16,8 @@ import {
   STRING,
   structType,
   TIMESTAMP,
-} from "../cel/language/types.js";
-import { hasDefault, type StructuralNode, structuralNode } from "./structural-node.js";
+} from "../cel/language/types.ts";
+import { hasDefault, type StructuralNode, structuralNode } from "./structural-node.ts";
 
 export interface DeclaredSchema extends Shape {
   readonly type: CelType;

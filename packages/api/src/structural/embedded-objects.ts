@@ -3,14 +3,14 @@
  * version and valid metadata.
  */
 import { isRecord } from "@sagong/base";
-import type { Tree } from "../codec/json-tree.js";
-import type { ObjectMeta } from "../gen/meta-v1.js";
-import { dns1035LabelErrors } from "../meta/names.js";
-import { FieldErrors } from "../validation/field-errors.js";
-import { validateMeta } from "../validation/validate-meta.js";
-import { OBJECT_META } from "./object-meta.js";
-import type { StructuralNode } from "./structural-node.js";
-import { checkValue, ValueRules } from "./value-rules.js";
+import type { Tree } from "../codec/json-tree.ts";
+import type { ObjectMeta } from "../gen/meta-v1.ts";
+import { dns1035LabelErrors } from "../meta/names.ts";
+import { FieldErrors } from "../validation/field-errors.ts";
+import { validateMeta } from "../validation/validate-meta.ts";
+import { OBJECT_META } from "./object-meta.ts";
+import type { StructuralNode } from "./structural-node.ts";
+import { checkValue, ValueRules } from "./value-rules.ts";
 
 const META_RULES = new ValueRules(OBJECT_META.props);
 

@@ -4,8 +4,8 @@
  * itself completed only with defaults from its own schema.
  */
 import { isRecord } from "@sagong/base";
-import type { Tree } from "../codec/json-tree.js";
-import { hasDefault, type StructuralNode } from "./structural-node.js";
+import type { Tree } from "../codec/json-tree.ts";
+import { hasDefault, type StructuralNode } from "./structural-node.ts";
 
 /**
  * Returns the completed value. Unchanged parts are not copied, and each default value is shared by

@@ -4,8 +4,8 @@
  * validates synchronously.
  */
 import { assert } from "@sagong/base";
-import type { checkSchema } from "./check-schema.js";
-import type { ObjectRules } from "./object-rules.js";
+import type { checkSchema } from "./check-schema.ts";
+import type { ObjectRules } from "./object-rules.ts";
 
 interface SchemaRules {
   readonly checkSchema: typeof checkSchema;
@@ -17,8 +17,8 @@ let loaded: SchemaRules | undefined;
 export async function loadSchemaRules(): Promise<void> {
   if (loaded) return;
   const [check, objects] = await Promise.all([
-    import("./check-schema.js"),
-    import("./object-rules.js"),
+    import("./check-schema.ts"),
+    import("./object-rules.ts"),
   ]);
   loaded = { checkSchema: check.checkSchema, ObjectRules: objects.ObjectRules };
 }

@@ -1,6 +1,6 @@
 /** The schema for the metadata of custom resources and embedded objects. */
-import type { JSONSchemaProps } from "./json-schema-props.js";
-import { structuralNode, type StructuralNode } from "./structural-node.js";
+import type { JSONSchemaProps } from "./json-schema-props.ts";
+import { structuralNode, type StructuralNode } from "./structural-node.ts";
 
 const TEXT: JSONSchemaProps = { type: "string" };
 const TEXTS: JSONSchemaProps = { type: "object", additionalProperties: TEXT };

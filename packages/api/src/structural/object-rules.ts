@@ -2,14 +2,14 @@
  * Checks an object against all rules of its schema, in Kubernetes' order
  * (pkg/registry/customresource/strategy.go).
  */
-import type { KubeObject } from "../resource.js";
-import type { Steps } from "../steps.js";
-import { FieldErrors } from "../validation/field-errors.js";
-import { checkEmbeddedObjects } from "./embedded-objects.js";
-import type { StructuralNode } from "./structural-node.js";
-import { checkUniqueItems } from "./unique-items.js";
-import { ValidationRules } from "./cel-validation-rules.js";
-import { checkValue, ValueRules } from "./value-rules.js";
+import type { KubeObject } from "../resource.ts";
+import type { Steps } from "../steps.ts";
+import { FieldErrors } from "../validation/field-errors.ts";
+import { checkEmbeddedObjects } from "./embedded-objects.ts";
+import type { StructuralNode } from "./structural-node.ts";
+import { checkUniqueItems } from "./unique-items.ts";
+import { ValidationRules } from "./cel-validation-rules.ts";
+import { checkValue, ValueRules } from "./value-rules.ts";
 
 export class ObjectRules {
   readonly #root: StructuralNode;

@@ -1,7 +1,7 @@
 /** Finds the previous value of a list item in an update. This is only possible for lists with keys. */
 import { isRecord } from "@sagong/base";
-import { writeJson } from "../codec/json.js";
-import type { JSONSchemaProps } from "./json-schema-props.js";
+import { writeJson } from "../codec/json.ts";
+import type { JSONSchemaProps } from "./json-schema-props.ts";
 
 /**
  * The value before an update, or undefined if it cannot be determined. The update may keep errors

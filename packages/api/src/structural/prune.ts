@@ -3,9 +3,9 @@
  * (k8s.io/apiextensions-apiserver/pkg/apiserver/schema/pruning). Unchanged parts are not copied.
  */
 import { isRecord } from "@sagong/base";
-import type { Tree } from "../codec/json-tree.js";
-import { OBJECT_META } from "./object-meta.js";
-import { hasDefault, META_FIELDS, type StructuralNode } from "./structural-node.js";
+import type { Tree } from "../codec/json-tree.ts";
+import { OBJECT_META } from "./object-meta.ts";
+import { hasDefault, META_FIELDS, type StructuralNode } from "./structural-node.ts";
 
 /** The fallback for values without a schema. It keeps scalars and removes all fields. */
 const NOTHING: StructuralNode = {

@@ -3,17 +3,17 @@
  * by how often its value can occur in an object
  * (k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/validation/cel_validation.go).
  */
-import { MAX_COST } from "../cel/language/estimate.js";
-import { NO_TYPES, type TypeProvider } from "../cel/language/environment.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import { type CompiledRule, RuleCompiler } from "./compile-rule.js";
+import { MAX_COST } from "../cel/language/estimate.ts";
+import { NO_TYPES, type TypeProvider } from "../cel/language/environment.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import { type CompiledRule, RuleCompiler } from "./compile-rule.ts";
 import {
   type DeclaredSchema,
   declaredSchema,
   MAX_REQUEST_BYTES,
   schemaTypeProvider,
-} from "./declared-schema.js";
-import type { StructuralNode } from "./structural-node.js";
+} from "./declared-schema.ts";
+import type { StructuralNode } from "./structural-node.ts";
 
 /** Maximum cost of one rule (StaticEstimatedCostLimit). */
 const MAX_RULE_COST = 10_000_000;

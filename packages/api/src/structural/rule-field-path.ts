@@ -2,7 +2,7 @@
  * Parses the `fieldPath` of a rule, which is relative to the rule's value: `.spec.replicas` or
  * `.labels['a.b']`.
  */
-import type { StructuralNode } from "./structural-node.js";
+import type { StructuralNode } from "./structural-node.ts";
 
 const STEP = /(?:\.([^.[\]]+)|\['((?:[^'\\]|\\.)*)'\])/y;
 

@@ -2,11 +2,11 @@
  * Checks custom resource schemas for forbidden OpenAPI keywords and for invalid list and map
  * declarations (k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/validation/validation.go).
  */
-import type { FieldErrors } from "../validation/field-errors.js";
-import type { JSONSchemaProps, ValidationRule } from "./json-schema-props.js";
-import { ruleFieldPath } from "./rule-field-path.js";
-import { itemSchemaOf } from "./check-structure.js";
-import { META_FIELDS, structuralNode } from "./structural-node.js";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import type { JSONSchemaProps, ValidationRule } from "./json-schema-props.ts";
+import { ruleFieldPath } from "./rule-field-path.ts";
+import { itemSchemaOf } from "./check-structure.ts";
+import { META_FIELDS, structuralNode } from "./structural-node.ts";
 
 const TYPES = ["array", "boolean", "integer", "number", "object", "string"];
 const UNSUPPORTED = [

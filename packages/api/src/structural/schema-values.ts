@@ -1,19 +1,19 @@
 /** Wraps JSON as CEL values, typed by a schema (schema/cel/values.go). */
 import { isRecord } from "@sagong/base";
-import { jsonValue } from "../cel/json-values.js";
-import type { CelType } from "../cel/language/types.js";
+import { jsonValue } from "../cel/json-values.ts";
+import type { CelType } from "../cel/language/types.ts";
 import {
   CelError,
   MapValue,
   ObjectValue,
   UnorderedList,
   type Value,
-} from "../cel/language/values.js";
-import { parseDuration, parseTimestamp } from "../cel/standard/times.js";
-import { decodeBase64 } from "../codec/base64.js";
-import { isInteger, isNumber } from "../codec/integer.js";
-import { equalTrees, type Tree } from "../codec/json-tree.js";
-import type { DeclaredSchema } from "./declared-schema.js";
+} from "../cel/language/values.ts";
+import { parseDuration, parseTimestamp } from "../cel/standard/times.ts";
+import { decodeBase64 } from "../codec/base64.ts";
+import { isInteger, isNumber } from "../codec/integer.ts";
+import { equalTrees, type Tree } from "../codec/json-tree.ts";
+import type { DeclaredSchema } from "./declared-schema.ts";
 
 export function schemaValue(json: unknown, schema: DeclaredSchema): Value {
   if (json === null || json === undefined) return null;

@@ -1,5 +1,5 @@
 /** A schema that is prepared for walking objects. Each field's schema can be looked up directly. */
-import type { JSONSchemaProps } from "./json-schema-props.js";
+import type { JSONSchemaProps } from "./json-schema-props.ts";
 
 export interface StructuralNode {
   readonly props: JSONSchemaProps;

@@ -2,8 +2,8 @@
  * Converts a schema to type tables for server-side apply, patches and OpenAPI. The tables have the
  * same format as the tables of built-in types.
  */
-import type { FieldFacts, TypeFacts, TypeRef } from "../schema/schema.js";
-import { META_FIELDS, type StructuralNode } from "./structural-node.js";
+import type { FieldFacts, TypeFacts, TypeRef } from "../schema/schema.ts";
+import { META_FIELDS, type StructuralNode } from "./structural-node.ts";
 
 export interface SchemaTypes {
   readonly types: Readonly<Record<string, TypeFacts>>;

@@ -1,10 +1,10 @@
 /** Checks for duplicate values in sets and for duplicate keys in keyed lists. */
 import { isRecord } from "@sagong/base";
-import { writeJson } from "../codec/json.js";
-import { sortFields } from "../codec/json-text.js";
-import type { Tree } from "../codec/json-tree.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import type { StructuralNode } from "./structural-node.js";
+import { writeJson } from "../codec/json.ts";
+import { sortFields } from "../codec/json-text.ts";
+import type { Tree } from "../codec/json-tree.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import type { StructuralNode } from "./structural-node.ts";
 
 export function checkUniqueItems(
   value: unknown,

@@ -1,7 +1,7 @@
 /** Errors of values, with the messages of Kubernetes' schema validator (k8s.io/kube-openapi/pkg/validation). */
-import { writeJson } from "../codec/json.js";
-import { MAX_LISTED_ERRORS } from "../limits.js";
-import type { FieldErrors } from "../validation/field-errors.js";
+import { writeJson } from "../codec/json.ts";
+import { MAX_LISTED_ERRORS } from "../limits.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
 
 export interface ValueError {
   /** Identifies the error. Equal texts are reported once. */

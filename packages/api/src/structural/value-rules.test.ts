@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { FieldErrors } from "../validation/field-errors.js";
-import type { JSONSchemaProps } from "./json-schema-props.js";
-import { checkValue, ValueRules } from "./value-rules.js";
+import { FieldErrors } from "../validation/field-errors.ts";
+import type { JSONSchemaProps } from "./json-schema-props.ts";
+import { checkValue, ValueRules } from "./value-rules.ts";
 
 function errorsOf(field: JSONSchemaProps, value: unknown, before?: unknown): readonly string[] {
   const rules = new ValueRules({ type: "object", properties: { a: field } });

@@ -5,11 +5,11 @@
  */
 import { isRecord } from "@sagong/base";
 import { RE2JS } from "re2js";
-import { type Integer, isInteger, isNumber } from "../codec/integer.js";
-import { equalTrees, type Tree } from "../codec/json-tree.js";
-import { formatCheck } from "../meta/value-formats.js";
-import type { JSONSchemaProps } from "./json-schema-props.js";
-import { type PreviousValue, previousItemFinder } from "./previous-items.js";
+import { type Integer, isInteger, isNumber } from "../codec/integer.ts";
+import { equalTrees, type Tree } from "../codec/json-tree.ts";
+import { formatCheck } from "../meta/value-formats.ts";
+import type { JSONSchemaProps } from "./json-schema-props.ts";
+import { type PreviousValue, previousItemFinder } from "./previous-items.ts";
 import {
   invalidValue,
   missingField,
@@ -19,7 +19,7 @@ import {
   tooMany,
   ValueResult,
   wrongType,
-} from "./value-error.js";
+} from "./value-error.ts";
 
 /**
  * A schema's prepared rules. Rules for nested fields are created on demand, because most objects

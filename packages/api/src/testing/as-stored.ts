@@ -1,4 +1,4 @@
-import type { KubeObject, Stored } from "../resource.js";
+import type { KubeObject, Stored } from "../resource.ts";
 
 /** Adds the name, UID and version that a test object lacks, as the API server would. */
 export function asStored<T extends KubeObject>(object: T): Stored<T> {

@@ -1,3 +1,3 @@
 /** Helpers for tests. */
-export { asStored } from "./as-stored.js";
-export { errorsOf } from "./kind-errors.js";
+export { asStored } from "./as-stored.ts";
+export { errorsOf } from "./kind-errors.ts";

@@ -1,8 +1,8 @@
 /** Validation errors of a kind as lines, for tests of kinds and types. */
-import type { KindDefinition } from "../kinds/kind-definition.js";
-import { validateCreate, validateUpdate } from "../kinds/validate-kind.js";
-import { loadSchema } from "../load-schema.js";
-import type { KubeObject } from "../resource.js";
+import type { KindDefinition } from "../kinds/kind-definition.ts";
+import { validateCreate, validateUpdate } from "../kinds/validate-kind.ts";
+import { loadSchema } from "../load-schema.ts";
+import type { KubeObject } from "../resource.ts";
 
 /** Takes objects in the form in which their kind stores them. */
 export function errorsOf<T extends KubeObject, S extends KubeObject>(

@@ -1,5 +1,5 @@
 /** Creates large custom resource schemas. A real operator's schema can reach a megabyte. */
-import type { JSONSchemaProps } from "../structural/json-schema-props.js";
+import type { JSONSchemaProps } from "../structural/json-schema-props.ts";
 
 export interface SchemaSize {
   /** Number of fields per object. */

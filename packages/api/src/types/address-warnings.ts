@@ -1,5 +1,5 @@
 /** Warnings about valid addresses in an unusual form (apimachinery util/validation). */
-import { ipText, parseIp, parseRange, rangeText } from "../meta/ip-range.js";
+import { ipText, parseIp, parseRange, rangeText } from "../meta/ip-range.ts";
 
 export function ipWarnings(text: string | undefined, at: string): string[] {
   const address = text?.includes(":") ? parseIp(text) : undefined;

@@ -1,8 +1,8 @@
 /** Checks IP addresses (apimachinery util/validation, IsValidIPForLegacyField). */
-import { ipFamilyOf, isLoopback, specialIpError } from "../meta/ip-address.js";
-import { legacyIpError } from "../meta/ip-range.js";
-import { dnsSubdomainError } from "../meta/names.js";
-import type { Check } from "../validation/checks.js";
+import { ipFamilyOf, isLoopback, specialIpError } from "../meta/ip-address.ts";
+import { legacyIpError } from "../meta/ip-range.ts";
+import { dnsSubdomainError } from "../meta/names.ts";
+import type { Check } from "../validation/checks.ts";
 
 export const checkIp: Check<string> = (ip, at, errors) => {
   const error = legacyIpError(ip);

@@ -1,6 +1,6 @@
 import { podErrors } from "@sagong/fixtures/pod-errors";
 import { describe, expect, it } from "vitest";
-import { NAME_PART } from "../testing/name-forms.js";
+import { NAME_PART } from "../testing/name-forms.ts";
 
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";

@@ -7,13 +7,13 @@ import type {
   NodeSelectorTerm,
   PodAffinity,
   PodAffinityTerm,
-} from "../gen/core-v1.js";
+} from "../gen/core-v1.ts";
 import {
   dnsLabelErrors,
   dnsSubdomainErrors,
   labelValueErrors,
   qualifiedNameErrors,
-} from "../meta/names.js";
+} from "../meta/names.ts";
 import {
   combineChecks,
   type Check,
@@ -21,10 +21,10 @@ import {
   checkFields,
   checkFormat,
   required,
-} from "../validation/checks.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import { checkLabelSelector, checkOperands } from "../validation/label-selector.js";
-import { checkLabelKeys } from "./label-keys.js";
+} from "../validation/checks.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import { checkLabelSelector, checkOperands } from "../validation/label-selector.ts";
+import { checkLabelKeys } from "./label-keys.ts";
 
 function checkNodeLabel(
   { key, operator, values = [] }: NodeSelectorRequirement,

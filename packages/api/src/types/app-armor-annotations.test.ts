@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { AppArmorProfile, Pod } from "../gen/core-v1.js";
-import { withAppArmorFields } from "./app-armor-annotations.js";
+import type { AppArmorProfile, Pod } from "../gen/core-v1.ts";
+import { withAppArmorFields } from "./app-armor-annotations.ts";
 
 const KEY = "container.apparmor.security.beta.kubernetes.io/a";
 

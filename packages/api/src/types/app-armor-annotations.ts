@@ -3,7 +3,7 @@
  * manifests still use them, but nodes read only the field (k8s.io/kubernetes
  * applyAppArmorVersionSkew).
  */
-import type { AppArmorProfile, Container, Pod, PodSpec } from "../gen/core-v1.js";
+import type { AppArmorProfile, Container, Pod, PodSpec } from "../gen/core-v1.ts";
 
 export const APP_ARMOR_PREFIX = "container.apparmor.security.beta.kubernetes.io/";
 const LOCAL = "localhost/";

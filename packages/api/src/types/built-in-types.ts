@@ -2,21 +2,21 @@
  * Lists the defaults and checks of Kubernetes' types by full type name, and applies them to whole
  * objects.
  */
-import type { PodFailurePolicyOnPodConditionsPattern } from "../gen/batch-v1.js";
-import type { EndpointPort } from "../gen/discovery-v1.js";
-import type { DeviceToleration } from "../gen/resource-v1.js";
-import { canonicalQuantity, canonicalResource } from "../meta/canonical-quantity.js";
-import type { Schema } from "../schema/schema.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import { LABEL_SELECTOR } from "../validation/label-selector.js";
-import { defineDefaults, type TypeDefinition } from "../validation/type-definition.js";
-import { CONTAINER } from "./container.js";
-import { DISABLED_FIELDS, dropDisabledFields } from "./disabled-fields.js";
-import { mapTypeNameOf, mapTypes, pathText } from "./map-types.js";
-import { POD_SPEC } from "./pod-spec.js";
-import { POD_TEMPLATE } from "./pod-template.js";
-import { GRPC_ACTION, HTTP_GET_ACTION } from "./probe-and-lifecycle-handlers.js";
-import { PROBE } from "./probe.js";
+import type { PodFailurePolicyOnPodConditionsPattern } from "../gen/batch-v1.ts";
+import type { EndpointPort } from "../gen/discovery-v1.ts";
+import type { DeviceToleration } from "../gen/resource-v1.ts";
+import { canonicalQuantity, canonicalResource } from "../meta/canonical-quantity.ts";
+import type { Schema } from "../schema/schema.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import { LABEL_SELECTOR } from "../validation/label-selector.ts";
+import { defineDefaults, type TypeDefinition } from "../validation/type-definition.ts";
+import { CONTAINER } from "./container.ts";
+import { DISABLED_FIELDS, dropDisabledFields } from "./disabled-fields.ts";
+import { mapTypeNameOf, mapTypes, pathText } from "./map-types.ts";
+import { POD_SPEC } from "./pod-spec.ts";
+import { POD_TEMPLATE } from "./pod-template.ts";
+import { GRPC_ACTION, HTTP_GET_ACTION } from "./probe-and-lifecycle-handlers.ts";
+import { PROBE } from "./probe.ts";
 import {
   AZURE_DISK_SOURCE,
   CLAIM_SPEC,
@@ -29,7 +29,7 @@ import {
   RESOURCE_FIELD_SELECTOR,
   TOKEN_PROJECTION,
   VOLUME,
-} from "./volume.js";
+} from "./volume.ts";
 
 /** Quantities in canonical form. */
 const QUANTITY: TypeDefinition<string> = { complete: canonicalQuantity };

@@ -3,9 +3,9 @@
  * clusterrole-aggregation. Pure.
  */
 import { compareText } from "@sagong/base";
-import { equalTrees } from "../codec/json-tree.js";
-import type { ClusterRole, PolicyRule } from "../gen/rbac-v1.js";
-import { matchesLabels } from "../selectors/label-selector.js";
+import { equalTrees } from "../codec/json-tree.ts";
+import type { ClusterRole, PolicyRule } from "../gen/rbac-v1.ts";
+import { matchesLabels } from "../selectors/label-selector.ts";
 
 /**
  * Returns the rules without duplicates, ordered by selector and then by role name. Returns

@@ -1,5 +1,5 @@
 /** Finds the configuration that pods use. Pure. */
-import type { PodSpec, PodTemplateSpec } from "../gen/core-v1.js";
+import type { PodSpec, PodTemplateSpec } from "../gen/core-v1.ts";
 
 export interface ConfigNames {
   readonly configMaps: readonly string[];

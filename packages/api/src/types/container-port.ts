@@ -1,6 +1,6 @@
 /** Ports of containers, and the host ports that lead to them. */
-import type { Container, ContainerPort } from "../gen/core-v1.js";
-import { portNameErrors } from "../meta/formats.js";
+import type { Container, ContainerPort } from "../gen/core-v1.ts";
+import { portNameErrors } from "../meta/formats.ts";
 import {
   combineChecks,
   checkRange,
@@ -10,8 +10,8 @@ import {
   checkFormat,
   oneOf,
   checkEvenIfMissing,
-} from "../validation/checks.js";
-import type { FieldErrors } from "../validation/field-errors.js";
+} from "../validation/checks.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
 
 export const PROTOCOLS: readonly string[] = ["SCTP", "TCP", "UDP"];
 export const checkPortNumber: Check<number> = checkRange(1, 65_535);

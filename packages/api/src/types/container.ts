@@ -8,8 +8,8 @@ import type {
   ContainerRestartRuleOnExitCodes,
   PodSpec,
   Volume,
-} from "../gen/core-v1.js";
-import { dnsLabelErrors } from "../meta/names.js";
+} from "../gen/core-v1.ts";
+import { dnsLabelErrors } from "../meta/names.ts";
 import {
   type Check,
   checkEach,
@@ -17,16 +17,16 @@ import {
   checkFormat,
   oneOf,
   required,
-} from "../validation/checks.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import { type TypeDefinition, withDefaults } from "../validation/type-definition.js";
-import { checkPorts } from "./container-port.js";
-import { checkVariables, checkVariableSources } from "./env-var.js";
-import { PROBES } from "./probe.js";
-import { checkLifecycle } from "./probe-and-lifecycle-handlers.js";
-import { checkClaims, checkContainerResources } from "./resource-requirements.js";
-import { checkSecurityContext } from "./security-context.js";
-import { checkMounts } from "./volume-mounts.js";
+} from "../validation/checks.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import { type TypeDefinition, withDefaults } from "../validation/type-definition.ts";
+import { checkPorts } from "./container-port.ts";
+import { checkVariables, checkVariableSources } from "./env-var.ts";
+import { PROBES } from "./probe.ts";
+import { checkLifecycle } from "./probe-and-lifecycle-handlers.ts";
+import { checkClaims, checkContainerResources } from "./resource-requirements.ts";
+import { checkSecurityContext } from "./security-context.ts";
+import { checkMounts } from "./volume-mounts.ts";
 
 export const CONTAINER: TypeDefinition<Container> = {
   complete: (container) =>

@@ -2,11 +2,11 @@
  * Builds the parameters that a CSI driver's node service needs for a volume. Persistent volumes and
  * inline volumes use the same format (pkg/volume/csi). Pure.
  */
-import type { CSIVolumeSource, PersistentVolume, Pod, SecretReference } from "../gen/core-v1.js";
-import type { CSIDriver } from "../gen/storage-v1.js";
-import { AccessModeKind, type Entry, type VolumeCapability } from "../gen/grpc/csi.js";
-import type { Stored } from "../resource.js";
-import { mountOptionsOf } from "./mount-options.js";
+import type { CSIVolumeSource, PersistentVolume, Pod, SecretReference } from "../gen/core-v1.ts";
+import type { CSIDriver } from "../gen/storage-v1.ts";
+import { AccessModeKind, type Entry, type VolumeCapability } from "../gen/grpc/csi.ts";
+import type { Stored } from "../resource.ts";
+import { mountOptionsOf } from "./mount-options.ts";
 
 export interface CsiVolume {
   /** The name of the persistent volume, or of the volume in the pod. */

@@ -1,6 +1,6 @@
 /** The annotation with the revision of a deployment or replica set. */
-import { type Integer, parseInteger } from "../codec/integer.js";
-import type { KubeObject } from "../resource.js";
+import { type Integer, parseInteger } from "../codec/integer.ts";
+import type { KubeObject } from "../resource.ts";
 
 export const REVISION_ANNOTATION = "deployment.kubernetes.io/revision";
 

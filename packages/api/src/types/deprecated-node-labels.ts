@@ -1,5 +1,5 @@
 /** Deprecated node labels (k8s.io/kubernetes pkg/api/node). */
-import type { NodeSelectorTerm } from "../gen/core-v1.js";
+import type { NodeSelectorTerm } from "../gen/core-v1.ts";
 
 const DEPRECATED: ReadonlyMap<string, string> = new Map([
   ["beta.kubernetes.io/arch", 'deprecated since v1.14; use "kubernetes.io/arch" instead'],

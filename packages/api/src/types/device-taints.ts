@@ -1,5 +1,5 @@
 /** Matches DeviceTaintRules with devices, for the scheduler and the eviction controller. Pure. */
-import type { DeviceTaint, DeviceTaintRule, DeviceTaintSelector } from "../gen/resource-v1.js";
+import type { DeviceTaint, DeviceTaintRule, DeviceTaintSelector } from "../gen/resource-v1.ts";
 
 const SELECTED_BY = ["driver", "pool", "device"] as const;
 

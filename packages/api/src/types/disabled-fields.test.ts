@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { loadSchema } from "../load-schema.js";
-import { applyTypeDefaults } from "./built-in-types.js";
-import { DISABLED_FIELDS } from "./disabled-fields.js";
+import { loadSchema } from "../load-schema.ts";
+import { applyTypeDefaults } from "./built-in-types.ts";
+import { DISABLED_FIELDS } from "./disabled-fields.ts";
 
 const schema = loadSchema();
 

@@ -1,8 +1,8 @@
 /** Fields of a pod that its containers can read through variables and files (the downward API). */
-import type { ObjectFieldSelector, ResourceFieldSelector } from "../gen/core-v1.js";
-import { qualifiedNameErrors } from "../meta/names.js";
-import { type Check, isEmpty } from "../validation/checks.js";
-import type { FieldErrors } from "../validation/field-errors.js";
+import type { ObjectFieldSelector, ResourceFieldSelector } from "../gen/core-v1.ts";
+import { qualifiedNameErrors } from "../meta/names.ts";
+import { type Check, isEmpty } from "../validation/checks.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
 
 const ANYWHERE = ["metadata.name", "metadata.namespace", "metadata.uid"];
 /**

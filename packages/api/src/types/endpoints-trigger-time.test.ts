@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Pod, Service } from "../gen/core-v1.js";
-import type { Endpoint, EndpointSlice } from "../gen/discovery-v1.js";
-import { TRIGGER_TIME, withTriggerTime } from "./endpoints-trigger-time.js";
+import type { Pod, Service } from "../gen/core-v1.ts";
+import type { Endpoint, EndpointSlice } from "../gen/discovery-v1.ts";
+import { TRIGGER_TIME, withTriggerTime } from "./endpoints-trigger-time.ts";
 
 const at = (minute: number): string => `2026-01-01T10:0${minute}:00Z`;
 const service: Service = { metadata: { name: "web", creationTimestamp: at(2) } };

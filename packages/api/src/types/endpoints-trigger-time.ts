@@ -3,9 +3,9 @@
  * that apply slices measure their delay from that time (Kubernetes' objective for network
  * programming latency; pkg/endpointslice/trigger_time_tracker.go). Pure.
  */
-import { equalTrees } from "../codec/json-tree.js";
-import type { Pod, Service } from "../gen/core-v1.js";
-import type { Endpoint, EndpointSlice } from "../gen/discovery-v1.js";
+import { equalTrees } from "../codec/json-tree.ts";
+import type { Pod, Service } from "../gen/core-v1.ts";
+import type { Endpoint, EndpointSlice } from "../gen/discovery-v1.ts";
 
 export const TRIGGER_TIME = "endpoints.kubernetes.io/last-change-trigger-time";
 

@@ -1,6 +1,6 @@
 import { containerErrors } from "@sagong/fixtures/pod-errors";
 import { describe, expect, it } from "vitest";
-import { NAME_PART, SUBDOMAIN } from "../testing/name-forms.js";
+import { NAME_PART, SUBDOMAIN } from "../testing/name-forms.ts";
 
 describe("a variable", () => {
   it.each(["Logging:LogLevel", "1BAD", "a b/c"])("may be named %s", (name) => {

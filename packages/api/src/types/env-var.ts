@@ -5,9 +5,9 @@ import type {
   EnvVar,
   EnvVarSource,
   FileKeySelector,
-} from "../gen/core-v1.js";
-import { parentSegmentErrors, configKeyErrors, variableNameErrors } from "../meta/formats.js";
-import { dnsLabelErrors, dnsSubdomainErrors } from "../meta/names.js";
+} from "../gen/core-v1.ts";
+import { parentSegmentErrors, configKeyErrors, variableNameErrors } from "../meta/formats.ts";
+import { dnsLabelErrors, dnsSubdomainErrors } from "../meta/names.ts";
 import {
   combineChecks,
   type Check,
@@ -16,9 +16,9 @@ import {
   checkFormat,
   required,
   checkEvenIfMissing,
-} from "../validation/checks.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import { checkVariableField, checkVariableResource } from "./downward-api.js";
+} from "../validation/checks.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import { checkVariableField, checkVariableResource } from "./downward-api.ts";
 
 const TOO_MANY = "may not have more than one field specified at a time";
 

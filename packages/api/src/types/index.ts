@@ -8,12 +8,12 @@ export {
   isTerminating,
   nextAvailableAtMs,
   readyTimeOf,
-} from "../pod-state.js";
-export { checkNodeAffinity } from "./affinity.js";
-export { applyTypeDefaults } from "./built-in-types.js";
-export { aggregateRules } from "./cluster-role-aggregation.js";
-export { configNames } from "./config-names.js";
-export { defaultPullPolicy, mayRestartAll } from "./container.js";
+} from "../pod-state.ts";
+export { checkNodeAffinity } from "./affinity.ts";
+export { applyTypeDefaults } from "./built-in-types.ts";
+export { aggregateRules } from "./cluster-role-aggregation.ts";
+export { configNames } from "./config-names.ts";
+export { defaultPullPolicy, mayRestartAll } from "./container.ts";
 export {
   capabilityOf,
   type CsiVolume,
@@ -22,15 +22,15 @@ export {
   inlineVolumeOf,
   needsGroupChange,
   volumeContextOf,
-} from "./csi-volume.js";
-export { REVISION_ANNOTATION, revisionOf } from "./deployment-revision.js";
-export { TRIGGER_TIME, withTriggerTime } from "./endpoints-trigger-time.js";
-export { localVolume } from "./local-volume.js";
-export { POD_CERTIFICATE_SECONDS, trustBundlePrefix } from "./signers.js";
-export { MIRROR_ANNOTATION } from "./mirror-pod.js";
-export { mountOptionsOf } from "./mount-options.js";
-export { taintsFromRules } from "./device-taints.js";
-export { normalizeZeroValues } from "./normalize-zero-values.js";
+} from "./csi-volume.ts";
+export { REVISION_ANNOTATION, revisionOf } from "./deployment-revision.ts";
+export { TRIGGER_TIME, withTriggerTime } from "./endpoints-trigger-time.ts";
+export { localVolume } from "./local-volume.ts";
+export { POD_CERTIFICATE_SECONDS, trustBundlePrefix } from "./signers.ts";
+export { MIRROR_ANNOTATION } from "./mirror-pod.ts";
+export { mountOptionsOf } from "./mount-options.ts";
+export { taintsFromRules } from "./device-taints.ts";
+export { normalizeZeroValues } from "./normalize-zero-values.ts";
 export {
   canBeReserved,
   CLAIM_FINALIZER,
@@ -43,14 +43,14 @@ export {
   isClaimOwnedBy,
   isReservedFor,
   noLongerNeedsClaims,
-} from "./pod-resource-claims.js";
-export { podTotals, type ResourceList } from "./pod-totals.js";
-export { isExtendedResource } from "./resource-name.js";
-export { amountOf } from "./resource-requirements.js";
-export { portsOf } from "./service-ports.js";
-export { classNameOf } from "./storage-class-name.js";
-export { SAFE_SYSCTLS } from "./sysctl.js";
-export { checkSpread } from "./topology-spread.js";
+} from "./pod-resource-claims.ts";
+export { podTotals, type ResourceList } from "./pod-totals.ts";
+export { isExtendedResource } from "./resource-name.ts";
+export { amountOf } from "./resource-requirements.ts";
+export { portsOf } from "./service-ports.ts";
+export { classNameOf } from "./storage-class-name.ts";
+export { SAFE_SYSCTLS } from "./sysctl.ts";
+export { checkSpread } from "./topology-spread.ts";
 export {
   BIND_COMPLETED,
   bindingPatch,
@@ -71,9 +71,9 @@ export {
   STORAGE_PROVISIONER,
   VOLUME_PROTECTION,
   waitsForConsumer,
-} from "./volume-binding.js";
-export { claimOwnerError, volumeClaimName, volumeClaimNames } from "./volume-claims.js";
-export { withoutResizeStatus } from "./volume-expansion-status.js";
+} from "./volume-binding.ts";
+export { claimOwnerError, volumeClaimName, volumeClaimNames } from "./volume-claims.ts";
+export { withoutResizeStatus } from "./volume-expansion-status.ts";
 export {
   BEING_CREATED,
   BEING_DELETED,
@@ -86,5 +86,5 @@ export {
   SECRET_NAME,
   SECRET_NAMESPACE,
   SOURCE_PROTECTION,
-} from "./volume-snapshot-names.js";
-export { pathCovers, RBAC_WILDCARD, ruleAllows } from "./rule-matches.js";
+} from "./volume-snapshot-names.ts";
+export { pathCovers, RBAC_WILDCARD, ruleAllows } from "./rule-matches.ts";

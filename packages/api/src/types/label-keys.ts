@@ -2,10 +2,10 @@
  * Validates `matchLabelKeys` and `mismatchLabelKeys`. `kinds/core/match-label-keys.ts` adds them to the
  * label selectors.
  */
-import type { LabelSelector } from "../gen/meta-v1.js";
-import { indexIn, isIn } from "../list-search.js";
-import { qualifiedNameErrors } from "../meta/names.js";
-import { type Check, checkEach, checkFormat } from "../validation/checks.js";
+import type { LabelSelector } from "../gen/meta-v1.ts";
+import { indexIn, isIn } from "../list-search.ts";
+import { qualifiedNameErrors } from "../meta/names.ts";
+import { type Check, checkEach, checkFormat } from "../validation/checks.ts";
 
 export interface WithLabelKeys {
   readonly labelSelector?: LabelSelector | undefined;

@@ -1,7 +1,7 @@
 /** The PersistentVolume for a folder that a node has created for a claim. Pure. */
-import type { PersistentVolume, PersistentVolumeClaim } from "../gen/core-v1.js";
-import { classNameOf } from "./storage-class-name.js";
-import { LOCAL_PROVISIONER, PROVISIONED_BY, VOLUME_PROTECTION } from "./volume-binding.js";
+import type { PersistentVolume, PersistentVolumeClaim } from "../gen/core-v1.ts";
+import { classNameOf } from "./storage-class-name.ts";
+import { LOCAL_PROVISIONER, PROVISIONED_BY, VOLUME_PROTECTION } from "./volume-binding.ts";
 
 const HOSTNAME = "kubernetes.io/hostname";
 

@@ -4,7 +4,7 @@
  * Unchanged parts are not copied.
  */
 import { isRecord } from "@sagong/base";
-import { isListType, type Schema, type TypeRef } from "../schema/schema.js";
+import { isListType, type Schema, type TypeRef } from "../schema/schema.ts";
 
 /** The place of a part, as a linked list. `pathText` formats it for messages. */
 export interface TypePath {

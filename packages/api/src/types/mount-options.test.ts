@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { mountOptionsOf } from "./mount-options.js";
+import { mountOptionsOf } from "./mount-options.ts";
 
 it("mountOptionsOf() prefers the old annotation to the field", () => {
   const spec = { mountOptions: ["soft"] };

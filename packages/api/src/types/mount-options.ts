@@ -1,4 +1,4 @@
-import type { PersistentVolume } from "../gen/core-v1.js";
+import type { PersistentVolume } from "../gen/core-v1.ts";
 
 /** The legacy annotation, which predates the field and overrides it. */
 const OLD_OPTIONS = "volume.beta.kubernetes.io/mount-options";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { loadSchema } from "../load-schema.js";
-import { normalizeZeroValues } from "./normalize-zero-values.js";
+import { loadSchema } from "../load-schema.ts";
+import { normalizeZeroValues } from "./normalize-zero-values.ts";
 
 const schema = loadSchema();
 const POD = "io.k8s.api.core.v1.Pod";

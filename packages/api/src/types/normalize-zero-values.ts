@@ -9,10 +9,10 @@
  * that `replicas` is not set.
  */
 import { isRecord } from "@sagong/base";
-import type { Tree } from "../codec/json-tree.js";
-import { type FieldFacts, isListType, type Schema, type TypeRef } from "../schema/schema.js";
-import { zeroValue } from "../schema/zero-value.js";
-import { mapTypes } from "./map-types.js";
+import type { Tree } from "../codec/json-tree.ts";
+import { type FieldFacts, isListType, type Schema, type TypeRef } from "../schema/schema.ts";
+import { zeroValue } from "../schema/zero-value.ts";
+import { mapTypes } from "./map-types.ts";
 
 type Fields = Readonly<Record<string, FieldFacts>>;
 

@@ -1,5 +1,5 @@
 /** Warnings about files of one volume that hide each other. */
-import type { Volume, VolumeProjection } from "../gen/core-v1.js";
+import type { Volume, VolumeProjection } from "../gen/core-v1.ts";
 
 interface VolumePath {
   readonly path: string;

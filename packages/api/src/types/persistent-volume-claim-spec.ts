@@ -3,8 +3,8 @@ import type {
   PersistentVolumeClaimSpec,
   PersistentVolumeClaimTemplate,
   TypedObjectReference,
-} from "../gen/core-v1.js";
-import { dnsLabelErrors, dnsSubdomainErrors } from "../meta/names.js";
+} from "../gen/core-v1.ts";
+import { dnsLabelErrors, dnsSubdomainErrors } from "../meta/names.ts";
 import {
   combineChecks,
   type Check,
@@ -12,11 +12,11 @@ import {
   checkFormat,
   oneOf,
   required,
-} from "../validation/checks.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import { checkLabels, checkLabelSelector } from "../validation/label-selector.js";
-import { validateAnnotations } from "../validation/validate-annotations.js";
-import { amountOf } from "./resource-requirements.js";
+} from "../validation/checks.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import { checkLabels, checkLabelSelector } from "../validation/label-selector.ts";
+import { validateAnnotations } from "../validation/validate-annotations.ts";
+import { amountOf } from "./resource-requirements.ts";
 
 const ACCESS_MODES = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"];
 

@@ -1,11 +1,11 @@
 /** Annotations with a meaning for pods (k8s.io/kubernetes ValidatePodSpecificAnnotations). */
-import { namesAnnotationError } from "../extensions/compose/pod-names.js";
-import type { PodSpec } from "../gen/core-v1.js";
-import { findBy } from "../list-search.js";
-import { relativePathErrors } from "../meta/formats.js";
-import { checkFormat } from "../validation/checks.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import { MIRROR_ANNOTATION } from "./mirror-pod.js";
+import { namesAnnotationError } from "../extensions/compose/pod-names.ts";
+import type { PodSpec } from "../gen/core-v1.ts";
+import { findBy } from "../list-search.ts";
+import { relativePathErrors } from "../meta/formats.ts";
+import { checkFormat } from "../validation/checks.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import { MIRROR_ANNOTATION } from "./mirror-pod.ts";
 
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 const APP_ARMOR = "container.apparmor.security.beta.kubernetes.io/";

@@ -2,16 +2,16 @@
  * Checks across the containers of a pod: unique names and ports, and the fields that each list of
  * containers allows.
  */
-import type { Container, EphemeralContainer } from "../gen/core-v1.js";
-import { isIn } from "../list-search.js";
+import type { Container, EphemeralContainer } from "../gen/core-v1.ts";
+import { isIn } from "../list-search.ts";
 import {
   checkContainer,
   forbidHooksAndProbes,
   checkRestartPolicy,
   checkLongRunningContainer,
   type PodContext,
-} from "./container.js";
-import { checkHostPorts } from "./container-port.js";
+} from "./container.ts";
+import { checkHostPorts } from "./container-port.ts";
 
 /** Checks the containers. `at` is the path of the pod's spec. */
 export function checkContainers(at: string, pod: PodContext): void {

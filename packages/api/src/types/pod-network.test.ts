@@ -1,6 +1,6 @@
 import { podErrors } from "@sagong/fixtures/pod-errors";
 import { describe, expect, it } from "vitest";
-import { LABEL } from "../testing/name-forms.js";
+import { LABEL } from "../testing/name-forms.ts";
 
 describe("a pod's network settings are refused", () => {
   it.each([

@@ -1,8 +1,8 @@
 /** Host names and DNS settings of pods (k8s.io/kubernetes validatePodDNSConfig). */
-import type { HostAlias, PodDNSConfig, PodSpec } from "../gen/core-v1.js";
-import { dnsSubdomainErrors } from "../meta/names.js";
-import { type Check, checkEach, checkFields, checkFormat, isEmpty } from "../validation/checks.js";
-import { checkIp } from "./address.js";
+import type { HostAlias, PodDNSConfig, PodSpec } from "../gen/core-v1.ts";
+import { dnsSubdomainErrors } from "../meta/names.ts";
+import { type Check, checkEach, checkFields, checkFormat, isEmpty } from "../validation/checks.ts";
+import { checkIp } from "./address.ts";
 
 export const checkHostAliases: Check<readonly HostAlias[]> = checkEach(
   checkFields<HostAlias>({ ip: checkIp, hostnames: checkEach(checkFormat(dnsSubdomainErrors)) }),

@@ -1,6 +1,6 @@
 /** Fields that apply to only one operating system (k8s.io/kubernetes validateOS). */
-import type { PodSecurityContext, PodSpec, SecurityContext } from "../gen/core-v1.js";
-import type { Check } from "../validation/checks.js";
+import type { PodSecurityContext, PodSpec, SecurityContext } from "../gen/core-v1.ts";
+import type { Check } from "../validation/checks.ts";
 
 const NAMES = ["linux", "windows"];
 

@@ -2,9 +2,9 @@
  * Resource claims of pods, shared by the controller, the scheduler and the node agent
  * (k8s.io/dynamic-resource-allocation/resourceclaim). Pure.
  */
-import type { Pod, PodResourceClaim } from "../gen/core-v1.js";
-import type { ResourceClaim, ResourceClaimConsumerReference } from "../gen/resource-v1.js";
-import { hasEnded } from "../pod-state.js";
+import type { Pod, PodResourceClaim } from "../gen/core-v1.ts";
+import type { ResourceClaim, ResourceClaimConsumerReference } from "../gen/resource-v1.ts";
+import { hasEnded } from "../pod-state.ts";
 
 /** Maximum number of entries in ResourceClaim.status.reservedFor. */
 const MAX_CONSUMERS = 256;

@@ -1,10 +1,10 @@
 /** Checks that pod-level resources cover all of the pod's containers together (KEP-2837). */
-import type { PodSpec } from "../gen/core-v1.js";
-import { formatInSameNotation } from "../meta/canonical-quantity.js";
-import type { Check } from "../validation/checks.js";
-import { podTotals } from "./pod-totals.js";
-import { checkPodResource, isHugePages } from "./resource-name.js";
-import { amountOf, checkRequirements } from "./resource-requirements.js";
+import type { PodSpec } from "../gen/core-v1.ts";
+import { formatInSameNotation } from "../meta/canonical-quantity.ts";
+import type { Check } from "../validation/checks.ts";
+import { podTotals } from "./pod-totals.ts";
+import { checkPodResource, isHugePages } from "./resource-name.ts";
+import { amountOf, checkRequirements } from "./resource-requirements.ts";
 
 export const checkPodResources: Check<PodSpec> = (spec, field, errors) => {
   const { resources, containers } = spec;

@@ -1,9 +1,9 @@
 import { podErrors } from "@sagong/fixtures/pod-errors";
 import { describe, expect, it } from "vitest";
-import type { Deployment } from "../gen/apps-v1.js";
-import { DEPLOYMENT } from "../kinds/apps/deployment.js";
-import { errorsOf } from "../testing/kind-errors.js";
-import { LABEL_VALUE, NAME_PART, SUBDOMAIN } from "../testing/name-forms.js";
+import type { Deployment } from "../gen/apps-v1.ts";
+import { DEPLOYMENT } from "../kinds/apps/deployment.ts";
+import { errorsOf } from "../testing/kind-errors.ts";
+import { LABEL_VALUE, NAME_PART, SUBDOMAIN } from "../testing/name-forms.ts";
 
 const MAIN = { name: "main", image: "none" };
 

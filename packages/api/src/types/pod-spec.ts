@@ -2,9 +2,9 @@
  * Pod specs in pods and templates (k8s.io/kubernetes ValidatePodSpec, v1/defaults.go), checked in
  * the order in which Kubernetes reports errors. Tables hold the checks of single fields.
  */
-import type { PodResourceClaim, PodSpec, Volume } from "../gen/core-v1.js";
-import { isIn } from "../list-search.js";
-import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from "../meta/names.js";
+import type { PodResourceClaim, PodSpec, Volume } from "../gen/core-v1.ts";
+import { isIn } from "../list-search.ts";
+import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from "../meta/names.ts";
 import {
   combineChecks,
   checkRange,
@@ -15,22 +15,22 @@ import {
   checkFormat,
   oneOf,
   required,
-} from "../validation/checks.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import { checkLabels } from "../validation/label-selector.js";
-import { type TypeDefinition, withDefaults } from "../validation/type-definition.js";
-import { checkAffinity } from "./affinity.js";
-import { checkContainers } from "./pod-containers.js";
-import { checkDns, checkHostAliases } from "./pod-network.js";
-import { checkOs } from "./pod-os.js";
-import { checkPodResources } from "./pod-resources.js";
-import { checkContainerResources } from "./resource-requirements.js";
-import { checkPodSecurityContext } from "./security-context.js";
-import { checkSysctls } from "./sysctl.js";
-import { checkTolerations } from "./toleration.js";
-import { checkSpread } from "./topology-spread.js";
-import type { MountContext } from "./volume-mounts.js";
-import { checkVolumeSource } from "./volume-source.js";
+} from "../validation/checks.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import { checkLabels } from "../validation/label-selector.ts";
+import { type TypeDefinition, withDefaults } from "../validation/type-definition.ts";
+import { checkAffinity } from "./affinity.ts";
+import { checkContainers } from "./pod-containers.ts";
+import { checkDns, checkHostAliases } from "./pod-network.ts";
+import { checkOs } from "./pod-os.ts";
+import { checkPodResources } from "./pod-resources.ts";
+import { checkContainerResources } from "./resource-requirements.ts";
+import { checkPodSecurityContext } from "./security-context.ts";
+import { checkSysctls } from "./sysctl.ts";
+import { checkTolerations } from "./toleration.ts";
+import { checkSpread } from "./topology-spread.ts";
+import type { MountContext } from "./volume-mounts.ts";
+import { checkVolumeSource } from "./volume-source.ts";
 
 export const POD_SPEC: TypeDefinition<PodSpec> = {
   complete: applyPodSpecDefaults,

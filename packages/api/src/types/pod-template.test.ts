@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { errorsOf } from "../testing/kind-errors.js";
-import { LABEL_VALUE, NAME_PART } from "../testing/name-forms.js";
-import type { Deployment, ReplicaSet } from "../gen/apps-v1.js";
-import { DEPLOYMENT } from "../kinds/apps/deployment.js";
-import { REPLICA_SET } from "../kinds/apps/replica-set.js";
+import { errorsOf } from "../testing/kind-errors.ts";
+import { LABEL_VALUE, NAME_PART } from "../testing/name-forms.ts";
+import type { Deployment, ReplicaSet } from "../gen/apps-v1.ts";
+import { DEPLOYMENT } from "../kinds/apps/deployment.ts";
+import { REPLICA_SET } from "../kinds/apps/replica-set.ts";
 
 const matchLabels = { app: "x" };
 const MAIN = { name: "main", image: "none" };

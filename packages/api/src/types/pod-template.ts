@@ -1,11 +1,11 @@
 /** Pod templates of controllers (k8s.io/kubernetes ValidatePodTemplateSpec). */
-import type { PodTemplateSpec } from "../gen/core-v1.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import { checkLabels } from "../validation/label-selector.js";
-import type { TypeDefinition } from "../validation/type-definition.js";
-import { validateAnnotations } from "../validation/validate-annotations.js";
-import { checkPodAnnotations } from "./pod-annotations.js";
-import { checkPodSpec } from "./pod-spec.js";
+import type { PodTemplateSpec } from "../gen/core-v1.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import { checkLabels } from "../validation/label-selector.ts";
+import type { TypeDefinition } from "../validation/type-definition.ts";
+import { validateAnnotations } from "../validation/validate-annotations.ts";
+import { checkPodAnnotations } from "./pod-annotations.ts";
+import { checkPodSpec } from "./pod-spec.ts";
 
 export const POD_TEMPLATE: TypeDefinition<PodTemplateSpec> = { check: checkPodTemplate };
 

@@ -1,7 +1,7 @@
 /** Sums of the resources of a pod's containers. The results keep the format of the input. Pure. */
-import type { Container, PodSpec } from "../gen/core-v1.js";
-import { formatInSameNotation } from "../meta/canonical-quantity.js";
-import { amountOf } from "./resource-requirements.js";
+import type { Container, PodSpec } from "../gen/core-v1.ts";
+import { formatInSameNotation } from "../meta/canonical-quantity.ts";
+import { amountOf } from "./resource-requirements.ts";
 
 /** Amounts by resource name, as in `requests`, `limits` and a quota's `hard`. */
 export type ResourceList = Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { Container, ContainerPort, PodSpec } from "../gen/core-v1.js";
-import { podWarnings } from "./pod-warnings.js";
+import type { Container, ContainerPort, PodSpec } from "../gen/core-v1.ts";
+import { podWarnings } from "./pod-warnings.ts";
 
 const container = (name: string, ports: readonly ContainerPort[] = []): Container => ({
   name,

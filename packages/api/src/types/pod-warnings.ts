@@ -2,15 +2,15 @@
  * Warnings about valid but unusual pod specs, in pods and templates (k8s.io/kubernetes
  * pkg/api/pod/warnings.go).
  */
-import type { Container, PodAffinityTerm, PodSpec, Volume } from "../gen/core-v1.js";
-import type { ObjectMeta } from "../gen/meta-v1.js";
-import { labelValueErrors } from "../meta/names.js";
-import { ipWarnings } from "./address-warnings.js";
-import { APP_ARMOR_PREFIX, profileToCopy } from "./app-armor-annotations.js";
-import { nodeLabelDeprecation, nodeTermWarnings } from "./deprecated-node-labels.js";
-import { overlappingPathWarnings } from "./overlapping-paths.js";
-import { portWarnings } from "./port-warnings.js";
-import { claimWarnings, fractionWarnings, volumeWarnings } from "./volume-warnings.js";
+import type { Container, PodAffinityTerm, PodSpec, Volume } from "../gen/core-v1.ts";
+import type { ObjectMeta } from "../gen/meta-v1.ts";
+import { labelValueErrors } from "../meta/names.ts";
+import { ipWarnings } from "./address-warnings.ts";
+import { APP_ARMOR_PREFIX, profileToCopy } from "./app-armor-annotations.ts";
+import { nodeLabelDeprecation, nodeTermWarnings } from "./deprecated-node-labels.ts";
+import { overlappingPathWarnings } from "./overlapping-paths.ts";
+import { portWarnings } from "./port-warnings.ts";
+import { claimWarnings, fractionWarnings, volumeWarnings } from "./volume-warnings.ts";
 
 interface PodOrTemplate {
   readonly metadata?: ObjectMeta | undefined;

@@ -1,6 +1,6 @@
 /** Warnings about ports that several containers of a pod declare. Containers share the pod's address. */
-import type { Container, ContainerPort, PodSpec } from "../gen/core-v1.js";
-import { indexIn } from "../list-search.js";
+import type { Container, ContainerPort, PodSpec } from "../gen/core-v1.ts";
+import { indexIn } from "../list-search.ts";
 
 interface DeclaredPort {
   readonly at: string;

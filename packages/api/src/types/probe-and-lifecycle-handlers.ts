@@ -8,8 +8,8 @@ import type {
   LifecycleHandler,
   Probe,
   TCPSocketAction,
-} from "../gen/core-v1.js";
-import { headerNameErrors } from "../meta/formats.js";
+} from "../gen/core-v1.ts";
+import { headerNameErrors } from "../meta/formats.ts";
 import {
   type Check,
   checkFields,
@@ -18,10 +18,10 @@ import {
   required,
   checkExactlyOne,
   checkEvenIfMissing,
-} from "../validation/checks.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import { defineDefaults, type TypeDefinition } from "../validation/type-definition.js";
-import { checkPortReference } from "./container-port.js";
+} from "../validation/checks.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import { defineDefaults, type TypeDefinition } from "../validation/type-definition.ts";
+import { checkPortReference } from "./container-port.ts";
 
 export const HTTP_GET_ACTION: TypeDefinition<HTTPGetAction> = defineDefaults<HTTPGetAction>({
   path: "/",

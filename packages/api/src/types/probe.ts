@@ -1,10 +1,10 @@
 /** Probes: their intervals, thresholds and handlers. */
-import type { Probe } from "../gen/core-v1.js";
-import { combineChecks, type Check, checkFields, checkPositive } from "../validation/checks.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import { defineDefaults, type TypeDefinition } from "../validation/type-definition.js";
-import { checkNotNegative } from "../validation/validate-amount.js";
-import { checkQuestion } from "./probe-and-lifecycle-handlers.js";
+import type { Probe } from "../gen/core-v1.ts";
+import { combineChecks, type Check, checkFields, checkPositive } from "../validation/checks.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import { defineDefaults, type TypeDefinition } from "../validation/type-definition.ts";
+import { checkNotNegative } from "../validation/validate-amount.ts";
+import { checkQuestion } from "./probe-and-lifecycle-handlers.ts";
 
 export const PROBE: TypeDefinition<Probe> = defineDefaults<Probe>({
   timeoutSeconds: 1,

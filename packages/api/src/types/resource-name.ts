@@ -2,8 +2,8 @@
  * Validates resource names. The allowed names depend on where they are used (pkg/apis/core/helper,
  * validateResourceName).
  */
-import { qualifiedNameErrors } from "../meta/names.js";
-import type { Check } from "../validation/checks.js";
+import { qualifiedNameErrors } from "../meta/names.ts";
+import type { Check } from "../validation/checks.ts";
 
 const OF_CONTAINERS = ["cpu", "memory", "ephemeral-storage"];
 /** Resources that count objects. */

@@ -1,16 +1,16 @@
 /** Requests and limits of containers and pods (k8s.io/kubernetes validateResourceRequirements). */
-import type { ResourceClaim, ResourceRequirements } from "../gen/core-v1.js";
-import { isIn } from "../list-search.js";
-import { dnsLabelErrors } from "../meta/names.js";
-import { parseQuantity } from "../meta/quantity.js";
-import { type Check, checkFormat } from "../validation/checks.js";
-import type { FieldErrors } from "../validation/field-errors.js";
+import type { ResourceClaim, ResourceRequirements } from "../gen/core-v1.ts";
+import { isIn } from "../list-search.ts";
+import { dnsLabelErrors } from "../meta/names.ts";
+import { parseQuantity } from "../meta/quantity.ts";
+import { type Check, checkFormat } from "../validation/checks.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
 import {
   checkContainerResource,
   isHugePages,
   canBeOvercommitted,
   isIntegerResource,
-} from "./resource-name.js";
+} from "./resource-name.ts";
 
 const NANO_PER_UNIT = 1_000_000_000n;
 

@@ -2,8 +2,8 @@
  * Evaluates whether a rule of a role allows a request (k8s.io/kubernetes
  * pkg/apis/rbac/v1/evaluation_helpers.go). Pure.
  */
-import type { AccessAttributes } from "../user.js";
-import type { PolicyRule } from "../gen/rbac-v1.js";
+import type { AccessAttributes } from "../user.ts";
+import type { PolicyRule } from "../gen/rbac-v1.ts";
 
 export const RBAC_WILDCARD = "*";
 

@@ -5,9 +5,9 @@ import type {
   SeccompProfile,
   SecurityContext,
   WindowsSecurityContextOptions,
-} from "../gen/core-v1.js";
-import { relativePathErrors } from "../meta/formats.js";
-import { dnsSubdomainErrors } from "../meta/names.js";
+} from "../gen/core-v1.ts";
+import { relativePathErrors } from "../meta/formats.ts";
+import { dnsSubdomainErrors } from "../meta/names.ts";
 import {
   combineChecks,
   checkRange,
@@ -16,8 +16,8 @@ import {
   checkFields,
   checkFormat,
   oneOf,
-} from "../validation/checks.js";
-import type { FieldErrors } from "../validation/field-errors.js";
+} from "../validation/checks.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
 
 /** User and group ids: non-negative int32 values. */
 const ID = checkRange(0, 0x7fff_ffff);

@@ -1,6 +1,6 @@
 /** Resolves the ports of a Service to ports of its pods. */
-import type { Container, Pod, Service } from "../gen/core-v1.js";
-import type { EndpointSlice } from "../gen/discovery-v1.js";
+import type { Container, Pod, Service } from "../gen/core-v1.ts";
+import type { EndpointSlice } from "../gen/discovery-v1.ts";
 
 /** Returns the ports for an endpoint slice, using `pod` as a representative of the slice's pods. */
 export function portsOf(

@@ -1,7 +1,7 @@
 /** Checks that certificate requests, trust bundles and their projected volumes share. */
-import { dnsLabelError, dnsSubdomainError, dnsSubdomainErrors } from "../meta/names.js";
-import type { Check } from "../validation/checks.js";
-import { validateAnnotations } from "../validation/validate-annotations.js";
+import { dnsLabelError, dnsSubdomainError, dnsSubdomainErrors } from "../meta/names.ts";
+import type { Check } from "../validation/checks.ts";
+import { validateAnnotations } from "../validation/validate-annotations.ts";
 
 /** Lifetimes of pod certificates. */
 export const POD_CERTIFICATE_SECONDS = { min: 3_600, default: 86_400, max: 7_862_400 } as const;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { syncSingularAndPlural } from "./singular-and-plural-fields.js";
+import { syncSingularAndPlural } from "./singular-and-plural-fields.ts";
 
 it("syncSingularAndPlural() prefers the single value if it differs from the list", () => {
   expect(syncSingularAndPlural("a", ["a", "b"])).toEqual({ first: "a", all: ["a", "b"] });

@@ -1,4 +1,4 @@
-import type { PersistentVolume, PersistentVolumeClaim } from "../gen/core-v1.js";
+import type { PersistentVolume, PersistentVolumeClaim } from "../gen/core-v1.ts";
 
 /** The legacy storage class annotation, which predates the field. */
 const OLD_CLASS = "volume.beta.kubernetes.io/storage-class";

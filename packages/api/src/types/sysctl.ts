@@ -1,6 +1,6 @@
 /** Kernel parameters of a pod (k8s.io/kubernetes validateSysctls). */
-import type { PodSpec } from "../gen/core-v1.js";
-import type { Check } from "../validation/checks.js";
+import type { PodSpec } from "../gen/core-v1.ts";
+import type { Check } from "../validation/checks.ts";
 
 const NAME = /^(?:[a-z0-9](?:[-_a-z0-9]*[a-z0-9])?[./])*[a-z0-9](?:[-_a-z0-9]*[a-z0-9])?$/;
 const MAX_NAME = 253;

@@ -1,6 +1,6 @@
 /** Taints of nodes and tolerations of pods (k8s.io/kubernetes ValidateTolerations). */
-import type { Taint, Toleration } from "../gen/core-v1.js";
-import { labelValueErrors, qualifiedNameErrors } from "../meta/names.js";
+import type { Taint, Toleration } from "../gen/core-v1.ts";
+import { labelValueErrors, qualifiedNameErrors } from "../meta/names.ts";
 import {
   type Check,
   checkEach,
@@ -9,8 +9,8 @@ import {
   oneOf,
   required,
   checkEvenIfMissing,
-} from "../validation/checks.js";
-import type { FieldErrors } from "../validation/field-errors.js";
+} from "../validation/checks.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
 
 const OPERATORS = ["Equal", "Exists"];
 const EFFECT = oneOf("NoSchedule", "PreferNoSchedule", "NoExecute");

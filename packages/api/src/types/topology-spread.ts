@@ -1,5 +1,5 @@
 /** Distribution of pods over zones and nodes (k8s.io/kubernetes validateTopologySpreadConstraints). */
-import type { TopologySpreadConstraint } from "../gen/core-v1.js";
+import type { TopologySpreadConstraint } from "../gen/core-v1.ts";
 import {
   combineChecks,
   type Check,
@@ -9,10 +9,10 @@ import {
   checkPositive,
   required,
   checkEvenIfMissing,
-} from "../validation/checks.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import { checkLabelSelector } from "../validation/label-selector.js";
-import { checkLabelKeys } from "./label-keys.js";
+} from "../validation/checks.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import { checkLabelSelector } from "../validation/label-selector.ts";
+import { checkLabelKeys } from "./label-keys.ts";
 
 const POLICY = oneOf("Honor", "Ignore");
 

@@ -1,6 +1,6 @@
 /** Checks for required port numbers and port names. */
-import { checkPortNumber, checkPortReference } from "../types/container-port.js";
-import type { FieldErrors } from "../validation/field-errors.js";
+import { checkPortNumber, checkPortReference } from "../types/container-port.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
 
 export function validatePort(port: number | undefined, at: string, errors: FieldErrors): void {
   if (port === undefined) errors.required(at);

@@ -2,12 +2,12 @@
  * Rules for binding claims to volumes, shared by the scheduler, the controller and the node agent
  * (k8s.io/component-helpers/storage/volume). Pure.
  */
-import type { Node, PersistentVolume, PersistentVolumeClaim } from "../gen/core-v1.js";
-import type { StorageClass } from "../gen/storage-v1.js";
-import { matchesLabels } from "../selectors/label-selector.js";
-import { amountOf } from "./resource-requirements.js";
-import { classNameOf } from "./storage-class-name.js";
-import { matchesTerm } from "../selectors/node-selector.js";
+import type { Node, PersistentVolume, PersistentVolumeClaim } from "../gen/core-v1.ts";
+import type { StorageClass } from "../gen/storage-v1.ts";
+import { matchesLabels } from "../selectors/label-selector.ts";
+import { amountOf } from "./resource-requirements.ts";
+import { classNameOf } from "./storage-class-name.ts";
+import { matchesTerm } from "../selectors/node-selector.ts";
 
 /**
  * The provisioner that creates each volume as a folder, on the node of the first pod that uses it.

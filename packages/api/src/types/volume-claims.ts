@@ -3,7 +3,7 @@
  * created for the pod and deleted with it (KEP-1698, k8s.io/component-helpers/storage/ephemeral).
  * Pure.
  */
-import type { PersistentVolumeClaim, Pod, Volume } from "../gen/core-v1.js";
+import type { PersistentVolumeClaim, Pod, Volume } from "../gen/core-v1.ts";
 
 /** The name of the volume's claim. Undefined for volumes without a claim. */
 export function volumeClaimName(

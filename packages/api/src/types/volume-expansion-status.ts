@@ -1,5 +1,5 @@
 /** Status of a claim while its volume is expanded. Pure. */
-import type { PersistentVolumeClaimStatus } from "../gen/core-v1.js";
+import type { PersistentVolumeClaimStatus } from "../gen/core-v1.ts";
 
 const OF_RESIZE: readonly string[] = [
   "Resizing",

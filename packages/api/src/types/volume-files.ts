@@ -11,8 +11,8 @@ import type {
   SecretVolumeSource,
   ServiceAccountTokenProjection,
   VolumeProjection,
-} from "../gen/core-v1.js";
-import { volumePathErrors } from "../meta/formats.js";
+} from "../gen/core-v1.ts";
+import { volumePathErrors } from "../meta/formats.ts";
 import {
   combineChecks,
   type Check,
@@ -22,17 +22,17 @@ import {
   isEmpty,
   oneOf,
   required,
-} from "../validation/checks.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import { checkLabelSelector } from "../validation/label-selector.js";
-import { checkFileField, checkFileResource } from "./downward-api.js";
+} from "../validation/checks.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import { checkLabelSelector } from "../validation/label-selector.ts";
+import { checkFileField, checkFileResource } from "./downward-api.ts";
 import {
   checkSignerName,
   checkUserAnnotations,
   maxCertificateSeconds,
   POD_CERTIFICATE_SECONDS,
   trustBundleNameErrors,
-} from "./signers.js";
+} from "./signers.ts";
 
 const MODE: Check<number> = (mode, at, errors) => {
   if (mode < 0 || mode > 0o777)

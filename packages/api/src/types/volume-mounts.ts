@@ -1,9 +1,9 @@
 /** Volume mounts of containers (k8s.io/kubernetes ValidateVolumeMounts). */
-import type { Container, Volume, VolumeDevice, VolumeMount } from "../gen/core-v1.js";
-import { findBy } from "../list-search.js";
-import { parentSegmentErrors, relativePathErrors } from "../meta/formats.js";
-import { checkFormat, oneOf } from "../validation/checks.js";
-import type { FieldErrors } from "../validation/field-errors.js";
+import type { Container, Volume, VolumeDevice, VolumeMount } from "../gen/core-v1.ts";
+import { findBy } from "../list-search.ts";
+import { parentSegmentErrors, relativePathErrors } from "../meta/formats.ts";
+import { checkFormat, oneOf } from "../validation/checks.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
 
 const PROPAGATIONS = oneOf("Bidirectional", "HostToContainer", "None");
 const RECURSIONS = oneOf("Disabled", "Enabled", "IfPossible");

@@ -2,7 +2,7 @@
  * Annotations, labels and finalizers of volume snapshots (kubernetes-csi/external-snapshotter
  * pkg/utils). The sidecars of CSI drivers use the same names.
  */
-import type { VolumeSnapshot } from "../gen/snapshot-v1.js";
+import type { VolumeSnapshot } from "../gen/snapshot-v1.ts";
 
 const PREFIX = "snapshot.storage.kubernetes.io/";
 

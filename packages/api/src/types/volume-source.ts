@@ -30,9 +30,9 @@ import type {
   StorageOSVolumeSource,
   Volume,
   VsphereVirtualDiskVolumeSource,
-} from "../gen/core-v1.js";
-import { parentSegmentErrors, relativePathErrors } from "../meta/formats.js";
-import { dnsLabelErrors, dnsSubdomainErrors } from "../meta/names.js";
+} from "../gen/core-v1.ts";
+import { parentSegmentErrors, relativePathErrors } from "../meta/formats.ts";
+import { dnsLabelErrors, dnsSubdomainErrors } from "../meta/names.ts";
 import {
   combineChecks,
   checkRange,
@@ -43,14 +43,14 @@ import {
   oneOf,
   required,
   checkExactlyOne,
-} from "../validation/checks.js";
-import { checkClaimTemplate } from "./persistent-volume-claim-spec.js";
+} from "../validation/checks.ts";
+import { checkClaimTemplate } from "./persistent-volume-claim-spec.ts";
 import {
   checkConfigFiles,
   checkPodFiles,
   checkProjected,
   checkSecretFiles,
-} from "./volume-files.js";
+} from "./volume-files.ts";
 
 const NAMED = checkFields<{ readonly name?: string | undefined }>({ name: required() });
 const LUN = checkRange(0, 255);

@@ -1,7 +1,7 @@
 /** Warnings that volumes of pods, persistent volumes and claims have in common. */
-import type { PersistentVolumeClaimSpec, Volume } from "../gen/core-v1.js";
-import type { ObjectMeta } from "../gen/meta-v1.js";
-import { parseQuantity } from "../meta/quantity.js";
+import type { PersistentVolumeClaimSpec, Volume } from "../gen/core-v1.ts";
+import type { ObjectMeta } from "../gen/meta-v1.ts";
+import { parseQuantity } from "../meta/quantity.ts";
 
 /** Warns about deprecated types in a pod's volume or in a persistent volume's spec. */
 export function volumeWarnings(volume: Partial<Volume>, at: string): string[] {

@@ -9,9 +9,9 @@ import type {
   ResourceFieldSelector,
   ServiceAccountTokenProjection,
   Volume,
-} from "../gen/core-v1.js";
-import { defineDefaults, type TypeDefinition } from "../validation/type-definition.js";
-import { defaultPullPolicy } from "./container.js";
+} from "../gen/core-v1.ts";
+import { defineDefaults, type TypeDefinition } from "../validation/type-definition.ts";
+import { defaultPullPolicy } from "./container.ts";
 
 export const VOLUME: TypeDefinition<Volume> = {
   complete: (volume) => {

@@ -8,7 +8,7 @@
  * Tables are created once, when their module is loaded. A check creates strings only if there is an
  * error.
  */
-import type { FieldErrors } from "../validation/field-errors.js";
+import type { FieldErrors } from "../validation/field-errors.ts";
 
 /** Reports the errors of a value. `at` is its path. */
 export type Check<T> = (value: T, at: string, errors: FieldErrors) => void;

@@ -1,9 +1,9 @@
 /** Collects the errors of an object by field path, with Kubernetes' messages. */
 import { formatCount } from "@sagong/base";
-import { ApiError } from "../api-status.js";
-import { writeJson } from "../codec/json.js";
-import type { StatusCause } from "../gen/meta-v1.js";
-import { MAX_BODY_BYTES, MAX_LISTED_ERRORS } from "../limits.js";
+import { ApiError } from "../api-status.ts";
+import { writeJson } from "../codec/json.ts";
+import type { StatusCause } from "../gen/meta-v1.ts";
+import { MAX_BODY_BYTES, MAX_LISTED_ERRORS } from "../limits.ts";
 
 /** Adding an error throws `ApiError` Invalid once there are too many errors to list. */
 export class FieldErrors {

@@ -1,6 +1,6 @@
 /** Field errors, and checks that all kinds share. */
-export { type Check, checkEach, checkFields, combineChecks } from "./checks.js";
-export { FieldErrors } from "./field-errors.js";
-export { withDefaults } from "./type-definition.js";
-export { validateAnnotations } from "./validate-annotations.js";
-export { isStandardFinalizer, validateLabels } from "./validate-meta.js";
+export { type Check, checkEach, checkFields, combineChecks } from "./checks.ts";
+export { FieldErrors } from "./field-errors.ts";
+export { withDefaults } from "./type-definition.ts";
+export { validateAnnotations } from "./validate-annotations.ts";
+export { isStandardFinalizer, validateLabels } from "./validate-meta.ts";

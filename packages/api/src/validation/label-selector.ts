@@ -1,10 +1,10 @@
 /** Validation of label selectors in all objects (apimachinery ValidateLabelSelector). */
-import type { LabelSelector, LabelSelectorRequirement } from "../gen/meta-v1.js";
-import { labelValueErrors, qualifiedNameErrors } from "../meta/names.js";
-import type { Given } from "../resource.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import { type Check, checkEach, checkFields, checkFormat, isEmpty } from "./checks.js";
-import type { TypeDefinition } from "./type-definition.js";
+import type { LabelSelector, LabelSelectorRequirement } from "../gen/meta-v1.ts";
+import { labelValueErrors, qualifiedNameErrors } from "../meta/names.ts";
+import type { Given } from "../resource.ts";
+import type { FieldErrors } from "../validation/field-errors.ts";
+import { type Check, checkEach, checkFields, checkFormat, isEmpty } from "./checks.ts";
+import type { TypeDefinition } from "./type-definition.ts";
 
 export const checkLabels: Check<Readonly<Record<string, string>>> = (labels, at, errors) => {
   for (const key of Object.keys(labels)) {

@@ -2,7 +2,7 @@
  * Defaults and checks that belong to a type, wherever it is used: in a pod, in the template of a
  * controller, or in a custom resource that embeds it.
  */
-import type { FieldErrors } from "../validation/field-errors.js";
+import type { FieldErrors } from "../validation/field-errors.ts";
 
 export interface TypeDefinition<T> {
   /**

@@ -1,6 +1,6 @@
 /** Checks for numbers, and for numbers or percentages (`3` or `25%`). */
-import { equalTrees } from "../codec/json-tree.js";
-import type { FieldErrors } from "./field-errors.js";
+import { equalTrees } from "../codec/json-tree.ts";
+import type { FieldErrors } from "./field-errors.ts";
 
 export type Amount = number | string | undefined;
 

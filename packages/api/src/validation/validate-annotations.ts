@@ -1,7 +1,7 @@
 /** Annotations of objects and templates (apimachinery ValidateAnnotations). */
-import { exceedsByteLimit } from "../meta/byte-size.js";
-import { qualifiedNameErrors } from "../meta/names.js";
-import type { FieldErrors } from "./field-errors.js";
+import { exceedsByteLimit } from "../meta/byte-size.ts";
+import { qualifiedNameErrors } from "../meta/names.ts";
+import type { FieldErrors } from "./field-errors.ts";
 
 /** Maximum size of all annotations of an object: 256 KiB. */
 const MAX_BYTES = 256 * 1024;

@@ -1,8 +1,8 @@
 /** Conditions in a status (apimachinery, meta/v1/validation). */
-import type { Condition } from "../gen/meta-v1.js";
-import { qualifiedNameErrors } from "../meta/names.js";
-import type { Given } from "../resource.js";
-import type { FieldErrors } from "./field-errors.js";
+import type { Condition } from "../gen/meta-v1.ts";
+import { qualifiedNameErrors } from "../meta/names.ts";
+import type { Given } from "../resource.ts";
+import type { FieldErrors } from "./field-errors.ts";
 
 const STATUSES = ["False", "True", "Unknown"];
 const MAX_REASON = 1_024;

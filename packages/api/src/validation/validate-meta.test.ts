@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { errorsOf } from "../testing/kind-errors.js";
-import { LABEL, LABEL_VALUE, NAME_PART, SUBDOMAIN } from "../testing/name-forms.js";
-import type { ObjectMeta } from "../gen/meta-v1.js";
-import { LEASE } from "../kinds/coordination/lease.js";
-import { CONFIG_MAP } from "../kinds/core/config-map.js";
-import { NAMESPACE } from "../kinds/core/namespace.js";
+import { errorsOf } from "../testing/kind-errors.ts";
+import { LABEL, LABEL_VALUE, NAME_PART, SUBDOMAIN } from "../testing/name-forms.ts";
+import type { ObjectMeta } from "../gen/meta-v1.ts";
+import { LEASE } from "../kinds/coordination/lease.ts";
+import { CONFIG_MAP } from "../kinds/core/config-map.ts";
+import { NAMESPACE } from "../kinds/core/namespace.ts";
 
 const owner = { apiVersion: "v1", kind: "Event", name: "x", uid: "u" };
 const UNQUALIFIED = "name is neither a standard finalizer name nor is it fully qualified";

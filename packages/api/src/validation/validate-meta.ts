@@ -2,18 +2,18 @@
  * Validation of the metadata of all kinds (apimachinery ValidateObjectMeta): names, labels,
  * finalizers and owners.
  */
-import type { ObjectMeta } from "../gen/meta-v1.js";
-import { isIn } from "../list-search.js";
-import { ipError } from "../meta/ip-range.js";
+import type { ObjectMeta } from "../gen/meta-v1.ts";
+import { isIn } from "../list-search.ts";
+import { ipError } from "../meta/ip-range.ts";
 import {
   dnsLabelErrors,
   dnsSubdomainErrors,
   pathSegmentErrors,
   qualifiedNameErrors,
-} from "../meta/names.js";
-import type { FieldErrors } from "./field-errors.js";
-import { checkLabels } from "./label-selector.js";
-import { validateAnnotations } from "./validate-annotations.js";
+} from "../meta/names.ts";
+import type { FieldErrors } from "./field-errors.ts";
+import { checkLabels } from "./label-selector.ts";
+import { validateAnnotations } from "./validate-annotations.ts";
 
 export interface MetaRules {
   readonly namespaced: boolean;

@@ -1,8 +1,8 @@
 /** Checks optional label selectors. */
-import type { LabelSelector } from "../gen/meta-v1.js";
-import type { Given } from "../resource.js";
-import type { FieldErrors } from "./field-errors.js";
-import { checkLabelSelector } from "./label-selector.js";
+import type { LabelSelector } from "../gen/meta-v1.ts";
+import type { Given } from "../resource.ts";
+import type { FieldErrors } from "./field-errors.ts";
+import { checkLabelSelector } from "./label-selector.ts";
 
 export function validateSelector(
   selector: Given<LabelSelector> | undefined,

@@ -5,15 +5,15 @@ import type { SimpleTest } from "@bufbuild/cel-spec/cel/expr/conformance/test/si
 import type { Value as SpecValue } from "@bufbuild/cel-spec/cel/expr/value_pb.js";
 import { getTestRegistry } from "@bufbuild/cel-spec/testdata/registry.js";
 import { anyUnpack } from "@bufbuild/protobuf/wkt";
-import { check } from "../../src/cel/language/checker.js";
-import { isEqual } from "../../src/cel/language/compare.js";
-import { programOf } from "../../src/cel/language/compile.js";
-import { type Environment, extend, type Variable } from "../../src/cel/language/environment.js";
-import type { Overload } from "../../src/cel/language/functions.js";
-import { BIND_MACRO, TWO_VARIABLE_MACROS } from "../../src/cel/language/macros.js";
-import { parse } from "../../src/cel/language/parser.js";
-import { ExpressionSyntaxError } from "../../src/cel/language/source-error.js";
-import { typeOf } from "../../src/cel/language/type-of.js";
+import { check } from "../../src/cel/language/checker.ts";
+import { isEqual } from "../../src/cel/language/compare.ts";
+import { programOf } from "../../src/cel/language/compile.ts";
+import { type Environment, extend, type Variable } from "../../src/cel/language/environment.ts";
+import type { Overload } from "../../src/cel/language/functions.ts";
+import { BIND_MACRO, TWO_VARIABLE_MACROS } from "../../src/cel/language/macros.ts";
+import { parse } from "../../src/cel/language/parser.ts";
+import { ExpressionSyntaxError } from "../../src/cel/language/source-error.ts";
+import { typeOf } from "../../src/cel/language/type-of.ts";
 import {
   ANY,
   BOOL,
@@ -35,7 +35,7 @@ import {
   typeParam,
   typeText,
   UINT,
-} from "../../src/cel/language/types.js";
+} from "../../src/cel/language/types.ts";
 import {
   CelError,
   isList,
@@ -44,13 +44,13 @@ import {
   TypeValue,
   Uint,
   type Value,
-} from "../../src/cel/language/values.js";
-import { MATH } from "./math-library.js";
-import { OPTIONALS } from "../../src/cel/libraries/optionals.js";
-import { LATER_STRINGS, STRINGS } from "../../src/cel/libraries/strings.js";
-import { MAP_GROWTH } from "../../src/cel/standard/operators.js";
-import { STANDARD_ENVIRONMENT } from "../../src/cel/standard/standard-environment.js";
-import { ProtobufTypes } from "./protobuf-types.js";
+} from "../../src/cel/language/values.ts";
+import { MATH } from "./math-library.ts";
+import { OPTIONALS } from "../../src/cel/libraries/optionals.ts";
+import { LATER_STRINGS, STRINGS } from "../../src/cel/libraries/strings.ts";
+import { MAP_GROWTH } from "../../src/cel/standard/operators.ts";
+import { STANDARD_ENVIRONMENT } from "../../src/cel/standard/standard-environment.ts";
+import { ProtobufTypes } from "./protobuf-types.ts";
 
 const REGISTRY = getTestRegistry();
 const MESSAGES = new ProtobufTypes(REGISTRY);

@@ -4,8 +4,8 @@ import {
   type IncrementalTestSuite,
 } from "@bufbuild/cel-spec/testdata/tests.js";
 import { expect, it } from "vitest";
-import { errorOf } from "./conformance-case.js";
-import { DEPARTURES } from "./departures.js";
+import { errorOf } from "./conformance-case.ts";
+import { DEPARTURES } from "./departures.ts";
 
 /** Returns each case together with how its result differs from the expected result. */
 function errorsOf(

@@ -2,14 +2,14 @@
  * cel-go's extension for numbers (ext/math.go). Kubernetes' expressions do not support it. Only the
  * conformance suite needs it.
  */
-import type { Expr } from "../../src/cel/language/ast.js";
-import { compareValues } from "../../src/cel/language/compare.js";
-import type { Extension } from "../../src/cel/language/environment.js";
-import { declareFunction, type Overload } from "../../src/cel/language/functions.js";
-import { ExprBuilder, type Macro } from "../../src/cel/language/macros.js";
-import { ExpressionSyntaxError } from "../../src/cel/language/source-error.js";
-import { CelError, Uint, type Value } from "../../src/cel/language/values.js";
-import { checkedInt } from "../../src/cel/standard/integers.js";
+import type { Expr } from "../../src/cel/language/ast.ts";
+import { compareValues } from "../../src/cel/language/compare.ts";
+import type { Extension } from "../../src/cel/language/environment.ts";
+import { declareFunction, type Overload } from "../../src/cel/language/functions.ts";
+import { ExprBuilder, type Macro } from "../../src/cel/language/macros.ts";
+import { ExpressionSyntaxError } from "../../src/cel/language/source-error.ts";
+import { CelError, Uint, type Value } from "../../src/cel/language/values.ts";
+import { checkedInt } from "../../src/cel/standard/integers.ts";
 
 const NUMBERS = ["int", "uint", "double"];
 const BITS = 64n;

@@ -11,8 +11,8 @@ import {
 } from "@bufbuild/protobuf";
 import { reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
 import { type Any, anyPack, anyUnpack, AnySchema } from "@bufbuild/protobuf/wkt";
-import { isEqual } from "../../src/cel/language/compare.js";
-import type { TypeProvider } from "../../src/cel/language/environment.js";
+import { isEqual } from "../../src/cel/language/compare.ts";
+import type { TypeProvider } from "../../src/cel/language/environment.ts";
 import {
   ANY,
   BOOL,
@@ -30,7 +30,7 @@ import {
   structType,
   TIMESTAMP,
   UINT,
-} from "../../src/cel/language/types.js";
+} from "../../src/cel/language/types.ts";
 import {
   CelError,
   Duration,
@@ -41,7 +41,7 @@ import {
   Timestamp,
   Uint,
   type Value,
-} from "../../src/cel/language/values.js";
+} from "../../src/cel/language/values.ts";
 
 const SECOND = 1_000_000_000n;
 const JSON_VALUE = "google.protobuf.Value";

@@ -1,8 +1,8 @@
 import { type KindDefinition, POD } from "@sagong/api/kinds";
 import { describe, expect, it } from "vitest";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
-import { AdmissionChain } from "./admission-chain.js";
-import { SERVER_CONTEXT } from "./write-context.js";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.ts";
+import { AdmissionChain } from "./admission-chain.ts";
+import { SERVER_CONTEXT } from "./write-context.ts";
 
 const READER = {} as AdmissionReader; // These plug-ins read nothing.
 const CREATION: AdmissionRequest = {

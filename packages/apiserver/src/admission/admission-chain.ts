@@ -8,11 +8,11 @@ import type {
   AdmissionReader,
   AdmissionRequest,
   ReinvocationState,
-} from "./admission.js";
-import { isHostProcessCheck } from "./pod-security/host-processes.js";
-import { POD_SECURITY } from "./pod-security/pod-security.js";
-import { BINDING_ESCALATION, ROLE_ESCALATION } from "./role-escalation.js";
-import { type KindOfWrite, WriteKindCache } from "./write-kind-cache.js";
+} from "./admission.ts";
+import { isHostProcessCheck } from "./pod-security/host-processes.ts";
+import { POD_SECURITY } from "./pod-security/pod-security.ts";
+import { BINDING_ESCALATION, ROLE_ESCALATION } from "./role-escalation.ts";
+import { type KindOfWrite, WriteKindCache } from "./write-kind-cache.ts";
 
 interface MatchingPlugins {
   readonly admitting: readonly Required<Pick<AdmissionPlugin, "admit">>[];

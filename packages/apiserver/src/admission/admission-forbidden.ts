@@ -1,5 +1,5 @@
 import { type ApiError, forbidden } from "@sagong/api";
-import type { AdmissionRequest } from "./admission.js";
+import type { AdmissionRequest } from "./admission.ts";
 
 /**
  * Creates admission's standard Forbidden error. An object without a name is identified by its

@@ -1,6 +1,6 @@
 /** Settings of the admission plug-ins, with the meaning of kube-apiserver's flags. */
-import { PLUGIN_TABLE } from "./plugin-table.js";
-import { AdmissionSettingsError } from "./settings-error.js";
+import { PLUGIN_TABLE } from "./plugin-table.ts";
+import { AdmissionSettingsError } from "./settings-error.ts";
 
 export interface AdmissionSettings {
   /** `--enable-admission-plugins`: plug-ins in addition to the default ones. */

@@ -14,8 +14,8 @@ import type { Authorizer } from "@sagong/api/access";
 import type { KindDefinition } from "@sagong/api/kinds";
 import type { Schema } from "@sagong/api/schema";
 import type { Clock, Random } from "@sagong/base";
-import type { StorageCondition } from "../storage/storage.js";
-import type { DeleteOptions, WriteContext } from "./write-context.js";
+import type { StorageCondition } from "../storage/storage.ts";
+import type { DeleteOptions, WriteContext } from "./write-context.ts";
 
 /** The operation "connect" is a stream or a proxied request. It changes no object. */
 export type AdmittedOperation = "connect" | "create" | "delete" | "update";

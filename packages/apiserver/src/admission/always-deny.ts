@@ -1,5 +1,5 @@
-import type { AdmissionPlugin } from "./admission.js";
-import { admissionForbidden } from "./admission-forbidden.js";
+import type { AdmissionPlugin } from "./admission.ts";
+import { admissionForbidden } from "./admission-forbidden.ts";
 
 /** AlwaysDeny: refuses all writes. For tests. */
 export const ALWAYS_DENY: AdmissionPlugin = {

@@ -3,7 +3,7 @@
  * image that is already on the node. Sets `imagePullPolicy` of containers.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { AdmissionPlugin } from "./admission.js";
+import type { AdmissionPlugin } from "./admission.ts";
 
 const pulling = <T extends object>(containers: readonly T[]): T[] =>
   containers.map((container) => ({ ...container, imagePullPolicy: "Always" }));

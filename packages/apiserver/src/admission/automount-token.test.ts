@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { wantsToken, withTokenVolume } from "./automount-token.js";
+import { wantsToken, withTokenVolume } from "./automount-token.ts";
 
 const PLACE = "/var/run/secrets/kubernetes.io/serviceaccount";
 const newName = (base: string): string => `${base}x`;

@@ -5,10 +5,10 @@
 import type { KubeObject } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
-import { admissionForbidden } from "./admission-forbidden.js";
-import { isAuthorized } from "./check-authorization.js";
-import { withoutGcFields } from "./role-escalation.js";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.ts";
+import { admissionForbidden } from "./admission-forbidden.ts";
+import { isAuthorized } from "./check-authorization.ts";
+import { withoutGcFields } from "./role-escalation.ts";
 
 const REQUESTS = ["certificatesigningrequests.certificates.k8s.io"];
 

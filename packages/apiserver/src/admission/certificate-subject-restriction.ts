@@ -8,8 +8,8 @@ import { pemBlock, userInfo } from "@sagong/api/kinds";
 import { FieldErrors } from "@sagong/api/validation";
 import { errorText } from "@sagong/base";
 import { type CertificateRequest, readCertificateRequest } from "@sagong/client/pki";
-import type { AdmissionPlugin, AdmissionRequest } from "./admission.js";
-import { admissionForbidden } from "./admission-forbidden.js";
+import type { AdmissionPlugin, AdmissionRequest } from "./admission.ts";
+import { admissionForbidden } from "./admission-forbidden.ts";
 
 const CLIENT_SIGNER = "kubernetes.io/kube-apiserver-client";
 const ADMINS = "system:masters";

@@ -1,13 +1,13 @@
 /** Creates the admission chain of an API server from its settings. */
-import type { AdmissionPlugin } from "./admission.js";
-import { AdmissionChain } from "./admission-chain.js";
-import { type AdmissionSettings, checkPluginNames } from "./admission-settings.js";
-import { DENY_PRIVILEGED } from "./deny-privileged.js";
-import { DEVICE_ADMIN_ACCESS } from "./device-admin-access.js";
-import { POD_CERTIFICATE_CONTENT } from "./pod-certificate-content.js";
-import { RESOURCE_CLAIM_STATUS } from "./resource-claim-status.js";
-import { PLUGIN_TABLE, type PluginDependencies } from "./plugin-table.js";
-import { TRUST_BUNDLE_CONTENT } from "./trust-bundle-content.js";
+import type { AdmissionPlugin } from "./admission.ts";
+import { AdmissionChain } from "./admission-chain.ts";
+import { type AdmissionSettings, checkPluginNames } from "./admission-settings.ts";
+import { DENY_PRIVILEGED } from "./deny-privileged.ts";
+import { DEVICE_ADMIN_ACCESS } from "./device-admin-access.ts";
+import { POD_CERTIFICATE_CONTENT } from "./pod-certificate-content.ts";
+import { RESOURCE_CLAIM_STATUS } from "./resource-claim-status.ts";
+import { PLUGIN_TABLE, type PluginDependencies } from "./plugin-table.ts";
+import { TRUST_BUNDLE_CONTENT } from "./trust-bundle-content.ts";
 
 /** Plug-ins that belong to a kind and cannot be disabled. */
 const OWN: readonly AdmissionPlugin[] = [

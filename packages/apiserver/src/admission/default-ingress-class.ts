@@ -2,7 +2,7 @@
 import { INGRESS_CLASSES } from "@sagong/api";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { CLASS_ANNOTATION, defaultIngressClassOf } from "@sagong/api/kinds";
-import type { AdmissionPlugin } from "./admission.js";
+import type { AdmissionPlugin } from "./admission.ts";
 
 export const DEFAULT_INGRESS_CLASS: AdmissionPlugin = {
   name: "DefaultIngressClass",

@@ -6,7 +6,7 @@ import { STORAGE_CLASSES } from "@sagong/api";
 import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import { defaultClassOf } from "@sagong/api/kinds";
 import { classNameOf } from "@sagong/api/types";
-import type { AdmissionPlugin } from "./admission.js";
+import type { AdmissionPlugin } from "./admission.ts";
 
 export const DEFAULT_STORAGE_CLASS: AdmissionPlugin = {
   name: "DefaultStorageClass",

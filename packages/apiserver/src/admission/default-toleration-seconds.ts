@@ -4,7 +4,7 @@
  * their original manifest omit these tolerations.
  */
 import type { Pod, Toleration } from "@sagong/api/gen/core-v1";
-import type { AdmissionPlugin } from "./admission.js";
+import type { AdmissionPlugin } from "./admission.ts";
 
 const KEYS = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
 const SECONDS = 300;

@@ -5,7 +5,7 @@
 import { invalid } from "@sagong/api";
 import type { PodSpec } from "@sagong/api/gen/core-v1";
 import { FieldErrors } from "@sagong/api/validation";
-import type { AdmissionPlugin } from "./admission.js";
+import type { AdmissionPlugin } from "./admission.ts";
 
 const IN_TEMPLATE = "spec.template.spec";
 /** The path of the pod's spec, by resource. */

@@ -3,8 +3,8 @@
  * Existing external IPs are kept. Changes nothing.
  */
 import type { Service } from "@sagong/api/gen/core-v1";
-import type { AdmissionPlugin } from "./admission.js";
-import { admissionForbidden } from "./admission-forbidden.js";
+import type { AdmissionPlugin } from "./admission.ts";
+import { admissionForbidden } from "./admission-forbidden.ts";
 
 export const DENY_SERVICE_EXTERNAL_IPS: AdmissionPlugin = {
   name: "DenyServiceExternalIPs",

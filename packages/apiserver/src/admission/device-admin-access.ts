@@ -6,7 +6,7 @@
 import { invalid, NAMESPACES } from "@sagong/api";
 import type { ResourceClaim, ResourceClaimTemplate } from "@sagong/api/gen/resource-v1";
 import { FieldErrors } from "@sagong/api/validation";
-import type { AdmissionPlugin } from "./admission.js";
+import type { AdmissionPlugin } from "./admission.ts";
 
 const LABEL = "resource.kubernetes.io/admin-access";
 

@@ -1,6 +1,6 @@
 import type { KubeObject } from "@sagong/api";
-import type { AdmissionReader, AdmissionRequest } from "./admission.js";
-import { AdmissionChain } from "./admission-chain.js";
+import type { AdmissionReader, AdmissionRequest } from "./admission.ts";
+import { AdmissionChain } from "./admission-chain.ts";
 
 /** Wraps the admission chain for writes that will not be stored. Plug-ins and webhooks see a dry run. */
 export class DryRunAdmission extends AdmissionChain {

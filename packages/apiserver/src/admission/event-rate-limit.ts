@@ -1,8 +1,8 @@
 /** EventRateLimit: limits the rate of events. Changes nothing. */
 import { ApiError } from "@sagong/api";
 import type { Event } from "@sagong/api/gen/core-v1";
-import type { AdmissionPlugin, AdmissionRequest } from "./admission.js";
-import { AdmissionSettingsError } from "./settings-error.js";
+import type { AdmissionPlugin, AdmissionRequest } from "./admission.ts";
+import { AdmissionSettingsError } from "./settings-error.ts";
 
 interface Limit {
   readonly type: keyof typeof KEYS;

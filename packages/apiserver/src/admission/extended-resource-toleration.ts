@@ -5,7 +5,7 @@
 import { mergeTolerations } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isExtendedResource } from "@sagong/api/types";
-import type { AdmissionPlugin } from "./admission.js";
+import type { AdmissionPlugin } from "./admission.ts";
 
 export const EXTENDED_RESOURCE_TOLERATION: AdmissionPlugin = {
   name: "ExtendedResourceToleration",

@@ -3,8 +3,8 @@
  * cannot keep other pods out of a whole zone. Changes nothing.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { AdmissionPlugin } from "./admission.js";
-import { admissionForbidden } from "./admission-forbidden.js";
+import type { AdmissionPlugin } from "./admission.ts";
+import { admissionForbidden } from "./admission-forbidden.ts";
 
 const HOSTNAME = "kubernetes.io/hostname";
 

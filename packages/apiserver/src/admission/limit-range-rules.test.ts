@@ -1,6 +1,6 @@
 import type { LimitRangeItem, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { validateClaimLimits, validatePodLimits } from "./limit-range-rules.js";
+import { validateClaimLimits, validatePodLimits } from "./limit-range-rules.ts";
 
 type Lists = Readonly<Record<"limits" | "requests", Readonly<Record<string, string>>>>;
 

@@ -6,9 +6,9 @@
 import { LIMIT_RANGES } from "@sagong/api";
 import type { Container, LimitRange, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { ResourceList } from "@sagong/api/types";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
-import { admissionForbidden } from "./admission-forbidden.js";
-import { validateClaimLimits, validatePodLimits } from "./limit-range-rules.js";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.ts";
+import { admissionForbidden } from "./admission-forbidden.ts";
+import { validateClaimLimits, validatePodLimits } from "./limit-range-rules.ts";
 
 const ANNOTATION = "kubernetes.io/limit-ranger";
 

@@ -1,7 +1,7 @@
 /** Plug-ins for writes to missing namespaces: one refuses them, the other creates the namespace. */
 import { isApiError, NAMESPACES, notFound } from "@sagong/api";
-import type { AdmissionPlugin } from "./admission.js";
-import { readNamespace } from "./read-namespace.js";
+import type { AdmissionPlugin } from "./admission.ts";
+import { readNamespace } from "./read-namespace.ts";
 
 /** NamespaceExists: refuses writes to missing namespaces. Changes nothing. */
 export const NAMESPACE_EXISTS: AdmissionPlugin = {

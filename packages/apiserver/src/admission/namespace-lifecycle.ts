@@ -3,8 +3,8 @@
  * refuses the deletion of system namespaces. Changes nothing.
  */
 import { type KubeObject, NAMESPACES, namespaceTerminating, notFound } from "@sagong/api";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
-import { admissionForbidden } from "./admission-forbidden.js";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.ts";
+import { admissionForbidden } from "./admission-forbidden.ts";
 
 const IMMORTAL = ["default", "kube-system", "kube-public"];
 

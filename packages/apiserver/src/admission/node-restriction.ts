@@ -15,11 +15,11 @@ import type {
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { ResourceSlice } from "@sagong/api/gen/resource-v1";
 import { MIRROR_ANNOTATION } from "@sagong/api/types";
-import { podReferences } from "../authorization/node/pod-references.js";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
-import { admissionForbidden } from "./admission-forbidden.js";
-import { parseRequestIfValid } from "./certificate-subject-restriction.js";
-import { forbiddenLabels } from "./node-labels.js";
+import { podReferences } from "../authorization/node/pod-references.ts";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.ts";
+import { admissionForbidden } from "./admission-forbidden.ts";
+import { parseRequestIfValid } from "./certificate-subject-restriction.ts";
+import { forbiddenLabels } from "./node-labels.ts";
 
 const LEASE_NAMESPACE = "kube-node-lease";
 const NODE_SIGNERS: readonly string[] = [

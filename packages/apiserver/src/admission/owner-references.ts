@@ -5,9 +5,9 @@
  */
 import { equalTrees } from "@sagong/api/codec";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
-import { admissionForbidden } from "./admission-forbidden.js";
-import { isAuthorized } from "./check-authorization.js";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.ts";
+import { admissionForbidden } from "./admission-forbidden.ts";
+import { isAuthorized } from "./check-authorization.ts";
 
 export const OWNER_REFERENCES: AdmissionPlugin = {
   name: "OwnerReferencesPermissionEnforcement",

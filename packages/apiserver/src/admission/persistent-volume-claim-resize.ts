@@ -2,8 +2,8 @@
 import { STORAGE_CLASSES } from "@sagong/api";
 import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import { amountOf } from "@sagong/api/types";
-import type { AdmissionPlugin } from "./admission.js";
-import { admissionForbidden } from "./admission-forbidden.js";
+import type { AdmissionPlugin } from "./admission.ts";
+import { admissionForbidden } from "./admission-forbidden.ts";
 
 const WHY =
   "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize";

@@ -16,8 +16,8 @@ import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, describe, expect, it } from "vitest";
-import type { AdmissionSettings } from "./admission-settings.js";
-import { createAdmission } from "./create-admission.js";
+import type { AdmissionSettings } from "./admission-settings.ts";
+import { createAdmission } from "./create-admission.ts";
 
 let opened: MemoryCluster | undefined;
 afterEach(() => opened?.close());

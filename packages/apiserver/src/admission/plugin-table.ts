@@ -3,45 +3,45 @@
  * Sagong's own: StartOrder.
  */
 import type { Logger } from "@sagong/base";
-import type { WebhookClient } from "../webhook/webhook-client.js";
-import type { AdmissionPlugin } from "./admission.js";
-import { ALWAYS_DENY } from "./always-deny.js";
-import { ALWAYS_PULL_IMAGES } from "./always-pull-images.js";
-import { LIMIT_POD_HARD_ANTI_AFFINITY_TOPOLOGY } from "./limit-pod-hard-anti-affinity-topology.js";
+import type { WebhookClient } from "../webhook/webhook-client.ts";
+import type { AdmissionPlugin } from "./admission.ts";
+import { ALWAYS_DENY } from "./always-deny.ts";
+import { ALWAYS_PULL_IMAGES } from "./always-pull-images.ts";
+import { LIMIT_POD_HARD_ANTI_AFFINITY_TOPOLOGY } from "./limit-pod-hard-anti-affinity-topology.ts";
 import {
   CERTIFICATE_APPROVAL,
   CERTIFICATE_SIGNING,
   CLUSTER_TRUST_BUNDLE_ATTEST,
-} from "./certificate-signers.js";
-import { CERTIFICATE_SUBJECT_RESTRICTION } from "./certificate-subject-restriction.js";
-import { PERSISTENT_VOLUME_CLAIM_RESIZE } from "./persistent-volume-claim-resize.js";
-import { DEFAULT_INGRESS_CLASS } from "./default-ingress-class.js";
-import { DEFAULT_STORAGE_CLASS } from "./default-storage-class.js";
-import { DEFAULT_TOLERATION_SECONDS } from "./default-toleration-seconds.js";
-import { eventRateLimit } from "./event-rate-limit.js";
-import { EXTENDED_RESOURCE_TOLERATION } from "./extended-resource-toleration.js";
-import { DENY_SERVICE_EXTERNAL_IPS } from "./deny-service-external-ips.js";
-import { LIMIT_RANGER } from "./limit-ranger.js";
-import { NAMESPACE_AUTO_PROVISION, NAMESPACE_EXISTS } from "./namespace-existence.js";
-import { NAMESPACE_LIFECYCLE } from "./namespace-lifecycle.js";
-import { NODE_RESTRICTION } from "./node-restriction.js";
-import { TAINT_NODES_BY_CONDITION } from "./taint-nodes-by-condition.js";
-import { OWNER_REFERENCES } from "./owner-references.js";
-import { podNodeSelector } from "./pod-node-selector.js";
-import { POD_SECURITY, podSecurity } from "./pod-security/pod-security.js";
-import { podSecuritySettings } from "./pod-security/pod-security-settings.js";
-import { podTolerationRestriction } from "./pod-toleration-restriction.js";
-import { NODE_DECLARED_FEATURE_VALIDATOR, POD_RESIZE_VALIDATOR } from "./pod-resize.js";
-import { POD_TOPOLOGY_LABELS } from "./pod-topology-labels.js";
-import { PRIORITY } from "./priority.js";
-import type { StaticManifests } from "./read-static-manifests.js";
-import { RUNTIME_CLASS } from "./runtime-class.js";
-import { SERVICE_ACCOUNT } from "./service-account.js";
-import { START_ORDER } from "./start-order.js";
-import { STORAGE_OBJECT_IN_USE_PROTECTION } from "./storage-object-in-use-protection.js";
-import { mutatingPolicies } from "./policies/mutating-policies.js";
-import { validatingPolicies } from "./policies/validating-policies.js";
-import { mutatingWebhooks, validatingWebhooks } from "./webhooks/call-webhooks.js";
+} from "./certificate-signers.ts";
+import { CERTIFICATE_SUBJECT_RESTRICTION } from "./certificate-subject-restriction.ts";
+import { PERSISTENT_VOLUME_CLAIM_RESIZE } from "./persistent-volume-claim-resize.ts";
+import { DEFAULT_INGRESS_CLASS } from "./default-ingress-class.ts";
+import { DEFAULT_STORAGE_CLASS } from "./default-storage-class.ts";
+import { DEFAULT_TOLERATION_SECONDS } from "./default-toleration-seconds.ts";
+import { eventRateLimit } from "./event-rate-limit.ts";
+import { EXTENDED_RESOURCE_TOLERATION } from "./extended-resource-toleration.ts";
+import { DENY_SERVICE_EXTERNAL_IPS } from "./deny-service-external-ips.ts";
+import { LIMIT_RANGER } from "./limit-ranger.ts";
+import { NAMESPACE_AUTO_PROVISION, NAMESPACE_EXISTS } from "./namespace-existence.ts";
+import { NAMESPACE_LIFECYCLE } from "./namespace-lifecycle.ts";
+import { NODE_RESTRICTION } from "./node-restriction.ts";
+import { TAINT_NODES_BY_CONDITION } from "./taint-nodes-by-condition.ts";
+import { OWNER_REFERENCES } from "./owner-references.ts";
+import { podNodeSelector } from "./pod-node-selector.ts";
+import { POD_SECURITY, podSecurity } from "./pod-security/pod-security.ts";
+import { podSecuritySettings } from "./pod-security/pod-security-settings.ts";
+import { podTolerationRestriction } from "./pod-toleration-restriction.ts";
+import { NODE_DECLARED_FEATURE_VALIDATOR, POD_RESIZE_VALIDATOR } from "./pod-resize.ts";
+import { POD_TOPOLOGY_LABELS } from "./pod-topology-labels.ts";
+import { PRIORITY } from "./priority.ts";
+import type { StaticManifests } from "./read-static-manifests.ts";
+import { RUNTIME_CLASS } from "./runtime-class.ts";
+import { SERVICE_ACCOUNT } from "./service-account.ts";
+import { START_ORDER } from "./start-order.ts";
+import { STORAGE_OBJECT_IN_USE_PROTECTION } from "./storage-object-in-use-protection.ts";
+import { mutatingPolicies } from "./policies/mutating-policies.ts";
+import { validatingPolicies } from "./policies/validating-policies.ts";
+import { mutatingWebhooks, validatingWebhooks } from "./webhooks/call-webhooks.ts";
 
 export interface PluginDependencies {
   readonly logger: Logger;

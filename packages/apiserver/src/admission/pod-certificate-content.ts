@@ -9,9 +9,9 @@ import type { PodCertificateRequest } from "@sagong/api/gen/certificates-v1";
 import { POD_CERTIFICATE_SECONDS } from "@sagong/api/types";
 import { FieldErrors } from "@sagong/api/validation";
 import { parseCertificate, pemBlocks } from "@sagong/client/pki";
-import type { AdmissionPlugin } from "./admission.js";
-import { mayUseSigner } from "./certificate-signers.js";
-import { readRequestedKey } from "./pod-certificate-key.js";
+import type { AdmissionPlugin } from "./admission.ts";
+import { mayUseSigner } from "./certificate-signers.ts";
+import { readRequestedKey } from "./pod-certificate-key.ts";
 
 const CHAIN = "status.certificateChain";
 const MAX_SKEW_MS = 300_000;

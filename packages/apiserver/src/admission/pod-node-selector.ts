@@ -3,10 +3,10 @@
  * or the configuration. May add to `spec.nodeSelector`.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { AdmissionPlugin } from "./admission.js";
-import { readNamespace } from "./read-namespace.js";
-import { admissionForbidden } from "./admission-forbidden.js";
-import { AdmissionSettingsError } from "./settings-error.js";
+import type { AdmissionPlugin } from "./admission.ts";
+import { readNamespace } from "./read-namespace.ts";
+import { admissionForbidden } from "./admission-forbidden.ts";
+import { AdmissionSettingsError } from "./settings-error.ts";
 
 const ANNOTATION = "scheduler.alpha.kubernetes.io/node-selector";
 const FOR_ALL = "clusterDefaultNodeSelector";

@@ -7,8 +7,8 @@ import { equalTrees } from "@sagong/api/codec";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { toMilliUnits, toWholeUnits } from "@sagong/api/meta";
 import { podTotals } from "@sagong/api/types";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
-import { admissionForbidden } from "./admission-forbidden.js";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.ts";
+import { admissionForbidden } from "./admission-forbidden.ts";
 
 const RESIZES: Pick<AdmissionPlugin, "operations" | "resources" | "subresources"> = {
   operations: ["update"],

@@ -6,10 +6,10 @@ import { includesToleration, mergeTolerations, qosClass } from "@sagong/api";
 import { readJson } from "@sagong/api/codec";
 import type { Namespace, Pod, Toleration } from "@sagong/api/gen/core-v1";
 import { limitJsonDepth } from "@sagong/base";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
-import { admissionForbidden } from "./admission-forbidden.js";
-import { readNamespace } from "./read-namespace.js";
-import { AdmissionSettingsError } from "./settings-error.js";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.ts";
+import { admissionForbidden } from "./admission-forbidden.ts";
+import { readNamespace } from "./read-namespace.ts";
+import { AdmissionSettingsError } from "./settings-error.ts";
 
 const DEFAULTS = "scheduler.alpha.kubernetes.io/defaultTolerations";
 const ALLOWED = "scheduler.alpha.kubernetes.io/tolerationsWhitelist";

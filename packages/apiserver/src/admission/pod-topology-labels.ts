@@ -4,7 +4,7 @@
  */
 import { NODES } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { AdmissionPlugin } from "./admission.js";
+import type { AdmissionPlugin } from "./admission.ts";
 
 const KEYS = ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"];
 

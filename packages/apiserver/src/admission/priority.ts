@@ -8,8 +8,8 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PriorityClass } from "@sagong/api/gen/scheduling-v1";
 import { SYSTEM_PRIORITY_CLASSES } from "@sagong/api/kinds";
 import { withDefaults } from "@sagong/api/validation";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
-import { admissionForbidden } from "./admission-forbidden.js";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.ts";
+import { admissionForbidden } from "./admission-forbidden.ts";
 
 export const PRIORITY: AdmissionPlugin = {
   name: "Priority",

@@ -6,8 +6,8 @@ import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { parseKubernetesYaml } from "@sagong/api/codec";
 import { errorText } from "@sagong/base";
-import { PLUGIN_TABLE } from "./plugin-table.js";
-import { AdmissionSettingsError } from "./settings-error.js";
+import { PLUGIN_TABLE } from "./plugin-table.ts";
+import { AdmissionSettingsError } from "./settings-error.ts";
 
 const VERSIONS: readonly unknown[] = ["apiserver.config.k8s.io/v1", "apiserver.k8s.io/v1alpha1"];
 

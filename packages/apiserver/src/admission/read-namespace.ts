@@ -1,6 +1,6 @@
 import { NAMESPACES } from "@sagong/api";
 import type { Namespace } from "@sagong/api/gen/core-v1";
-import type { AdmissionReader } from "./admission.js";
+import type { AdmissionReader } from "./admission.ts";
 
 /** Reads a namespace from the cache, or from the store if it is not cached. */
 export async function readNamespace(

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { loadSchema } from "@sagong/api/load-schema";
 import { silentLogger } from "@sagong/base";
 import { afterAll, expect, it } from "vitest";
-import { readStaticManifests } from "./read-static-manifests.js";
+import { readStaticManifests } from "./read-static-manifests.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-static-"));
 afterAll(() => rmSync(dir, { recursive: true }));

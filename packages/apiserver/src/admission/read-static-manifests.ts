@@ -19,11 +19,11 @@ import {
 import type { Schema } from "@sagong/api/schema";
 import { FieldErrors } from "@sagong/api/validation";
 import { errorText, isRecord, type Logger } from "@sagong/base";
-import { applyDefaults, fromStored, toStored } from "../storage/stored-form.js";
-import type { AdmissionSettings } from "./admission-settings.js";
-import type { Binding, Policy } from "./policies/policy-list.js";
-import { AdmissionSettingsError } from "./settings-error.js";
-import type { Configuration } from "./webhooks/webhook-list.js";
+import { applyDefaults, fromStored, toStored } from "../storage/stored-form.ts";
+import type { AdmissionSettings } from "./admission-settings.ts";
+import type { Binding, Policy } from "./policies/policy-list.ts";
+import { AdmissionSettingsError } from "./settings-error.ts";
+import type { Configuration } from "./webhooks/webhook-list.ts";
 
 /** Returns the objects of one kind. */
 export type StaticManifests = <T extends KubeObject>(resource: Resource<T>) => readonly Stored<T>[];

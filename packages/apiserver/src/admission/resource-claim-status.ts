@@ -9,7 +9,7 @@ import { accessForbidden } from "@sagong/api/access";
 import { equalTrees } from "@sagong/api/codec";
 import type { AllocatedDeviceStatus, ResourceClaim } from "@sagong/api/gen/resource-v1";
 import { FieldErrors } from "@sagong/api/validation";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.ts";
 
 type Status = NonNullable<ResourceClaim["status"]>;
 

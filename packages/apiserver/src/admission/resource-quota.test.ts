@@ -8,8 +8,8 @@ import {
   SERVICE,
 } from "@sagong/api/kinds";
 import { describe, expect, it } from "vitest";
-import { chargeQuotas } from "./resource-quota.js";
-import { SERVER_CONTEXT } from "./write-context.js";
+import { chargeQuotas } from "./resource-quota.ts";
+import { SERVER_CONTEXT } from "./write-context.ts";
 
 type List = Readonly<Record<string, string>>;
 

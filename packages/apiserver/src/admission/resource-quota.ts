@@ -14,8 +14,8 @@ import {
   sumOf,
 } from "@sagong/api/quota";
 import { amountOf, type ResourceList } from "@sagong/api/types";
-import type { AdmissionRequest } from "./admission.js";
-import { admissionForbidden } from "./admission-forbidden.js";
+import type { AdmissionRequest } from "./admission.ts";
+import { admissionForbidden } from "./admission-forbidden.ts";
 
 /** The changed quotas with their new usage. Throws a refusal if a quota would be exceeded. */
 export function chargeQuotas(

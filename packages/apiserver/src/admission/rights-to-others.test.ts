@@ -6,10 +6,10 @@ import {
   RESOURCE_CLAIM,
 } from "@sagong/api/kinds";
 import { describe, expect, it } from "vitest";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
-import { CERTIFICATE_APPROVAL, CERTIFICATE_SIGNING } from "./certificate-signers.js";
-import { OWNER_REFERENCES } from "./owner-references.js";
-import { RESOURCE_CLAIM_STATUS } from "./resource-claim-status.js";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.ts";
+import { CERTIFICATE_APPROVAL, CERTIFICATE_SIGNING } from "./certificate-signers.ts";
+import { OWNER_REFERENCES } from "./owner-references.ts";
+import { RESOURCE_CLAIM_STATUS } from "./resource-claim-status.ts";
 
 interface Write {
   readonly kind: KindDefinition;

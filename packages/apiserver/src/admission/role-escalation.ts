@@ -26,8 +26,8 @@ import {
   quotedList,
   ruleText,
   findUncoveredInSteps,
-} from "../authorization/rbac/rule-coverage.js";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
+} from "../authorization/rbac/rule-coverage.ts";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.ts";
 
 const RBAC = "rbac.authorization.k8s.io";
 const EVERYTHING: readonly PolicyRule[] = [

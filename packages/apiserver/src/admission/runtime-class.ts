@@ -6,8 +6,8 @@ import { mergeTolerations, RUNTIME_CLASSES } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { RuntimeClass } from "@sagong/api/gen/node-v1";
 import { amountOf } from "@sagong/api/types";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
-import { admissionForbidden } from "./admission-forbidden.js";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.ts";
+import { admissionForbidden } from "./admission-forbidden.ts";
 
 export const RUNTIME_CLASS: AdmissionPlugin = {
   name: "RuntimeClass",

@@ -10,15 +10,15 @@ import { SERVICE_ACCOUNTS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { generateName } from "@sagong/api/meta";
 import { MIRROR_ANNOTATION } from "@sagong/api/types";
-import { podReferences } from "../authorization/node/pod-references.js";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
-import { admissionForbidden } from "./admission-forbidden.js";
-import { wantsToken, withTokenVolume } from "./automount-token.js";
+import { podReferences } from "../authorization/node/pod-references.ts";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.ts";
+import { admissionForbidden } from "./admission-forbidden.ts";
+import { wantsToken, withTokenVolume } from "./automount-token.ts";
 import {
   ephemeralSecretError,
   enforcesMountableSecrets,
   secretError,
-} from "./mountable-secrets.js";
+} from "./mountable-secrets.ts";
 
 /**
  * A controller creates this account in every namespace. The first pods may be created before the

@@ -3,7 +3,7 @@
  * which the volume controllers remove.
  */
 import { CLAIM_PROTECTION, VOLUME_PROTECTION } from "@sagong/api/types";
-import type { AdmissionPlugin } from "./admission.js";
+import type { AdmissionPlugin } from "./admission.ts";
 
 export const STORAGE_OBJECT_IN_USE_PROTECTION: AdmissionPlugin = {
   name: "StorageObjectInUseProtection",

@@ -3,7 +3,7 @@
  * node lifecycle controller removes the taint. May add to a new node's `spec.taints`.
  */
 import type { Node, Taint } from "@sagong/api/gen/core-v1";
-import type { AdmissionPlugin } from "./admission.js";
+import type { AdmissionPlugin } from "./admission.ts";
 
 const NOT_READY: Taint = { key: "node.kubernetes.io/not-ready", effect: "NoSchedule" };
 

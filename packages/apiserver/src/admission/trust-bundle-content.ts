@@ -3,7 +3,7 @@ import { invalid } from "@sagong/api";
 import type { ClusterTrustBundle } from "@sagong/api/gen/certificates-v1";
 import { FieldErrors } from "@sagong/api/validation";
 import { parseCertificate, type PemBlock, pemBlocks } from "@sagong/client/pki";
-import type { AdmissionPlugin } from "./admission.js";
+import type { AdmissionPlugin } from "./admission.ts";
 
 export const TRUST_BUNDLE_CONTENT: AdmissionPlugin = {
   name: "TrustBundleContent",

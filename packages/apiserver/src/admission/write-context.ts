@@ -2,7 +2,7 @@
 import type { KubeObject, User } from "@sagong/api";
 import type { FieldValidation } from "@sagong/api/codec";
 import type { PodCondition } from "@sagong/api/gen/core-v1";
-import type { WarningsAndAnnotations } from "./warnings-and-audit-annotations.js";
+import type { WarningsAndAnnotations } from "./warnings-and-audit-annotations.ts";
 
 export interface WriteContext {
   readonly user: User;

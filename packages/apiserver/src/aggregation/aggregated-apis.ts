@@ -22,10 +22,10 @@ import {
 import type { ObjectClient } from "@sagong/client";
 import { writeStatus } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
-import { type Availability, checkAvailability } from "./check-availability.js";
-import { readDiscovery } from "./read-discovery.js";
-import { type RemoteApi, remoteApiOf } from "./remote-api.js";
-import type { RemoteClient } from "./remote-client.js";
+import { type Availability, checkAvailability } from "./check-availability.ts";
+import { readDiscovery } from "./read-discovery.ts";
+import { type RemoteApi, remoteApiOf } from "./remote-api.ts";
+import type { RemoteClient } from "./remote-client.ts";
 
 export interface AggregationDependencies {
   readonly client: ObjectClient;

@@ -8,8 +8,8 @@ import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { SERVICE_LABEL } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import type { RemoteApi } from "./remote-api.js";
-import type { RemoteClient } from "./remote-client.js";
+import type { RemoteApi } from "./remote-api.ts";
+import type { RemoteClient } from "./remote-client.ts";
 
 export type Availability = Pick<APIServiceCondition, "message" | "reason" | "status">;
 

@@ -8,7 +8,7 @@ import { FRONT_PROXY_NAME, type KeyPair, openFrontProxy } from "@sagong/client/p
 import type {
   AuthenticationOptions,
   RequestHeaderSettings,
-} from "../authentication/authentication-options.js";
+} from "../authentication/authentication-options.ts";
 
 export interface FrontProxyIdentity {
   readonly client: KeyPair;

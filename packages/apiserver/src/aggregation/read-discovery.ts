@@ -4,8 +4,8 @@
  */
 import type { APIResource, APIResourceList } from "@sagong/api/gen/meta-v1";
 import { limitJsonDepth } from "@sagong/base";
-import type { RemoteApi } from "./remote-api.js";
-import type { RemoteResponse, RemoteClient } from "./remote-client.js";
+import type { RemoteApi } from "./remote-api.ts";
+import type { RemoteResponse, RemoteClient } from "./remote-client.ts";
 
 const AGGREGATED = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 

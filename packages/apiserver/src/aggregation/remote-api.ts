@@ -4,7 +4,7 @@
  */
 import type { Stored } from "@sagong/api";
 import type { APIService } from "@sagong/api/gen/apiregistration-v1";
-import type { ServicePort } from "../webhook/service-agent.js";
+import type { ServicePort } from "../webhook/service-agent.ts";
 
 export interface RemoteApi {
   /** The name in the form `version.group`. */

@@ -10,8 +10,8 @@ import type { Clock } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import type { KeyPair } from "@sagong/client/pki";
 import { userHeaders } from "@sagong/client/rest";
-import { type ConnectToService, ServiceAgent } from "../webhook/service-agent.js";
-import type { RemoteApi } from "./remote-api.js";
+import { type ConnectToService, ServiceAgent } from "../webhook/service-agent.ts";
+import type { RemoteApi } from "./remote-api.ts";
 
 export interface RemoteRequest {
   readonly method: string;

@@ -9,10 +9,10 @@ import type { Status } from "@sagong/api/gen/meta-v1";
 import { errorText, limitJsonDepth } from "@sagong/base";
 import type { OtherResources } from "@sagong/client";
 import { queryText, resourcePath } from "@sagong/client/rest";
-import type { RemoteObjects } from "../registry/other-servers.js";
-import type { AggregatedApis } from "./aggregated-apis.js";
-import type { RemoteApi } from "./remote-api.js";
-import type { RemoteResponse, RemoteClient, BufferedRequest } from "./remote-client.js";
+import type { RemoteObjects } from "../registry/other-servers.ts";
+import type { AggregatedApis } from "./aggregated-apis.ts";
+import type { RemoteApi } from "./remote-api.ts";
+import type { RemoteResponse, RemoteClient, BufferedRequest } from "./remote-client.ts";
 
 export function remoteObjects(apis: AggregatedApis, remote: RemoteClient): RemoteObjects {
   const ask = (api: RemoteApi, request: BufferedRequest, user: User): Promise<unknown> =>

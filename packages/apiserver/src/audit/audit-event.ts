@@ -1,7 +1,7 @@
 /** An Event of audit.k8s.io/v1. Its fields have the order in which kube-apiserver writes them. */
 import type { User } from "@sagong/api";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import type { AuditLevel, AuditStage } from "./audit-policy.js";
+import type { AuditLevel, AuditStage } from "./audit-policy.ts";
 
 export interface AuditEvent {
   readonly kind: "Event";

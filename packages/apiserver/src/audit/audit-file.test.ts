@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MetricsRegistry, silentLogger, VirtualClock } from "@sagong/base";
 import { afterEach, describe, expect, it } from "vitest";
-import { AuditFile } from "./audit-file.js";
+import { AuditFile } from "./audit-file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-audit-"));
 const path = join(folder, "audit.log");

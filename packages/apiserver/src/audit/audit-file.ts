@@ -4,7 +4,7 @@
  */
 import type { Clock, Logger, MetricsRegistry } from "@sagong/base";
 import { RotatingLogFile, type LogFileRotation } from "@sagong/base/real";
-import { type AuditSink, createLostEventCounter } from "./audit-trail.js";
+import { type AuditSink, createLostEventCounter } from "./audit-trail.ts";
 
 export interface AuditFileSettings {
   readonly path: string;

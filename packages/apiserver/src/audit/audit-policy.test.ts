@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type AuditedRequest, AuditPolicy } from "./audit-policy.js";
+import { type AuditedRequest, AuditPolicy } from "./audit-policy.ts";
 
 const HEAD = "{ kind: Policy, apiVersion: audit.k8s.io/v1, ";
 

@@ -4,10 +4,10 @@
  * the event is dropped and counted.
  */
 import type { Clock, MetricsRegistry } from "@sagong/base";
-import type { AuditEvent } from "./audit-event.js";
-import { AUDIT_LEVELS, type AuditPolicy } from "./audit-policy.js";
-import { encodeEvent } from "./encode-event.js";
-import { type AuditListener, type AuditStart, RequestAudit } from "./request-audit.js";
+import type { AuditEvent } from "./audit-event.ts";
+import { AUDIT_LEVELS, type AuditPolicy } from "./audit-policy.ts";
+import { encodeEvent } from "./encode-event.ts";
+import { type AuditListener, type AuditStart, RequestAudit } from "./request-audit.ts";
 
 export interface AuditSink {
   /** Adds an event as one line of JSON. */

@@ -11,8 +11,8 @@ import {
   backoffMs,
 } from "@sagong/base";
 import type { Kubeconfig } from "@sagong/client/rest";
-import { postToWebhook } from "../webhook/post-to-webhook.js";
-import { type AuditSink, createLostEventCounter } from "./audit-trail.js";
+import { postToWebhook } from "../webhook/post-to-webhook.ts";
+import { type AuditSink, createLostEventCounter } from "./audit-trail.ts";
 
 export interface AuditWebhookSettings {
   /** Kubeconfig of the webhook. Its server address is the complete URL, including the path. */

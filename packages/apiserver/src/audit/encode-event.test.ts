@@ -2,8 +2,8 @@ import type { User } from "@sagong/api";
 import { microTimeText } from "@sagong/api/meta";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { AuditEvent } from "./audit-event.js";
-import { encodeEvent } from "./encode-event.js";
+import type { AuditEvent } from "./audit-event.ts";
+import { encodeEvent } from "./encode-event.ts";
 
 const time = fc.integer({ min: 0, max: 4e12 }).map(microTimeText);
 const optionalOf = (one: fc.Arbitrary<unknown>) => fc.option(one, { nil: undefined });

@@ -7,7 +7,7 @@
 import type { User } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import type { AuditedObject, AuditEvent } from "./audit-event.js";
+import type { AuditedObject, AuditEvent } from "./audit-event.ts";
 
 /** Characters that need no escaping in JSON. */
 const PLAIN = /^[ !#-[\]-~]*$/;

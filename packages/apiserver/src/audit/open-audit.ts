@@ -1,10 +1,10 @@
 /** Opens the audit log according to the server's settings. */
 import { readFileSync } from "node:fs";
 import { type Clock, errorText, type Logger, type MetricsRegistry } from "@sagong/base";
-import { AuditFile, type AuditFileSettings } from "./audit-file.js";
-import { AuditPolicy, AuditSettingsError } from "./audit-policy.js";
-import { AuditTrail } from "./audit-trail.js";
-import { AuditWebhook, type AuditWebhookSettings } from "./audit-webhook.js";
+import { AuditFile, type AuditFileSettings } from "./audit-file.ts";
+import { AuditPolicy, AuditSettingsError } from "./audit-policy.ts";
+import { AuditTrail } from "./audit-trail.ts";
+import { AuditWebhook, type AuditWebhookSettings } from "./audit-webhook.ts";
 
 export interface AuditSettings {
   /** The policy from `--audit-policy-file`. */

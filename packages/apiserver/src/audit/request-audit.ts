@@ -6,8 +6,8 @@ import type { Status } from "@sagong/api/gen/meta-v1";
 import { microTimeText } from "@sagong/api/meta";
 import type { Clock } from "@sagong/base";
 import type { HttpRequest } from "@sagong/rpc";
-import type { AuditedObject, AuditEvent } from "./audit-event.js";
-import type { AuditDecision, AuditedRequest, AuditStage } from "./audit-policy.js";
+import type { AuditedObject, AuditEvent } from "./audit-event.ts";
+import type { AuditDecision, AuditedRequest, AuditStage } from "./audit-policy.ts";
 
 export interface AuditStart {
   /** `peer` is empty for components in this process and for clients of the object service. */

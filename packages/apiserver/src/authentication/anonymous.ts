@@ -1,6 +1,6 @@
 /** Anonymous requests (`--anonymous-auth`), allowed everywhere or only at certain paths. */
 import type { User } from "@sagong/api";
-import type { Authenticator, SentRequest } from "./authenticator.js";
+import type { Authenticator, SentRequest } from "./authenticator.ts";
 
 /** The user of requests without a certificate or a token. */
 export const ANONYMOUS: User = { name: "system:anonymous", groups: ["system:unauthenticated"] };

@@ -4,7 +4,7 @@
  */
 import type { User } from "@sagong/api";
 import type { TokenUser } from "@sagong/api/kinds";
-import type { TokenAuthenticator } from "./authenticator.js";
+import type { TokenAuthenticator } from "./authenticator.ts";
 
 export interface ApiTokens {
   /** Like `TokenAuthenticator.authenticate()`. */

@@ -1,8 +1,8 @@
 /** Authentication options, with the meaning of kube-apiserver's flags. Certificates and keys are PEM texts. */
 import type { KeyPair } from "@sagong/client/pki";
-import type { JwtOptions } from "./oidc/jwt-authenticator.js";
-import type { RequestHeaderNames } from "./request-headers.js";
-import type { WebhookTokensOptions } from "./webhook-tokens.js";
+import type { JwtOptions } from "./oidc/jwt-authenticator.ts";
+import type { RequestHeaderNames } from "./request-headers.ts";
+import type { WebhookTokensOptions } from "./webhook-tokens.ts";
 
 export interface AuthenticationOptions {
   /** Audiences that tokens for the API must have. Default: the issuers of service account tokens. */

@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { CertificateAuthorities, type ClusterPki, type KeyPair, openPki } from "@sagong/client/pki";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { AnonymousAuthenticator, ANONYMOUS } from "./anonymous.js";
-import { AuthenticationError, AuthenticatorChain, TokenAuthenticators } from "./authenticator.js";
-import { BearerTokenAuthenticator, protocolsWithoutToken } from "./bearer-tokens.js";
-import { CertificateAuthenticator } from "./client-certificate.js";
-import { RequestHeaderAuthenticator } from "./request-headers.js";
-import { type SentRequestOptions, createSentRequest } from "./testing/sent-request.js";
+import { AnonymousAuthenticator, ANONYMOUS } from "./anonymous.ts";
+import { AuthenticationError, AuthenticatorChain, TokenAuthenticators } from "./authenticator.ts";
+import { BearerTokenAuthenticator, protocolsWithoutToken } from "./bearer-tokens.ts";
+import { CertificateAuthenticator } from "./client-certificate.ts";
+import { RequestHeaderAuthenticator } from "./request-headers.ts";
+import { type SentRequestOptions, createSentRequest } from "./testing/sent-request.ts";
 
 const ADA = { name: "ada", groups: ["staff"] };
 const tokens = {

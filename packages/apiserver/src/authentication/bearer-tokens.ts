@@ -11,7 +11,7 @@ import {
   type Authenticator,
   type SentRequest,
   type TokenAuthenticator,
-} from "./authenticator.js";
+} from "./authenticator.ts";
 
 const PROTOCOL = "base64url.bearer.authorization.k8s.io.";
 export const INVALID_TOKEN = "invalid bearer token";

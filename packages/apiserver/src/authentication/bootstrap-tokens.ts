@@ -6,7 +6,7 @@ import { ifFound, SECRETS, type User } from "@sagong/api";
 import type { Clock } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { BOOTSTRAP_NAMESPACE, bootstrapSecretName, bootstrapUser } from "@sagong/client/pki";
-import type { ApiTokens } from "./api-tokens.js";
+import type { ApiTokens } from "./api-tokens.ts";
 
 export class BootstrapTokenAuthenticator implements ApiTokens {
   readonly #dependencies: { readonly client: ObjectClient; readonly clock: Clock };

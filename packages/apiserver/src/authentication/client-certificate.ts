@@ -7,7 +7,7 @@ import type { User } from "@sagong/api";
 import { userOfCertificate } from "@sagong/api/access";
 import type { CertificateAuthorities } from "@sagong/client/pki";
 import type { PeerIdentity } from "@sagong/rpc";
-import { AuthenticationError, type Authenticator, type SentRequest } from "./authenticator.js";
+import { AuthenticationError, type Authenticator, type SentRequest } from "./authenticator.ts";
 
 /** Kubernetes' key for the credential id, which identifies the user's certificate or token. */
 export const CREDENTIAL_ID = "authentication.kubernetes.io/credential-id";

@@ -1,7 +1,7 @@
-import { AnonymousAuthenticator } from "./anonymous.js";
-import { AuthenticatorChain, type TokenAuthenticator } from "./authenticator.js";
-import { BearerTokenAuthenticator } from "./bearer-tokens.js";
-import { CertificateAuthenticator } from "./client-certificate.js";
+import { AnonymousAuthenticator } from "./anonymous.ts";
+import { AuthenticatorChain, type TokenAuthenticator } from "./authenticator.ts";
+import { BearerTokenAuthenticator } from "./bearer-tokens.ts";
+import { CertificateAuthenticator } from "./client-certificate.ts";
 
 /** The default for servers without authentication options: certificates of the cluster, and tokens if available. */
 export function defaultAuthentication(tokens: TokenAuthenticator | undefined): AuthenticatorChain {

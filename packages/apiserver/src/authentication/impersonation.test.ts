@@ -2,9 +2,9 @@ import type { AccessAttributes } from "@sagong/api";
 import { ADMIN_ACCESS, type Authorizer, UnionAuthorizer } from "@sagong/api/access";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
 import { describe, expect, it } from "vitest";
-import { RbacPolicy } from "../authorization/rbac/rbac-policy.js";
-import { impersonate, type ImpersonationContext } from "./impersonation.js";
-import { createSentRequest, type SentRequestOptions } from "./testing/sent-request.js";
+import { RbacPolicy } from "../authorization/rbac/rbac-policy.ts";
+import { impersonate, type ImpersonationContext } from "./impersonation.ts";
+import { createSentRequest, type SentRequestOptions } from "./testing/sent-request.ts";
 
 const ADMIN = { name: "admin", groups: ["system:masters", "system:authenticated"] };
 const ADA = { name: "ada", groups: ["system:authenticated"] };

@@ -12,7 +12,7 @@ import { type AccessAttributes, ApiError, isApiError, type User } from "@sagong/
 import { type Authorizer, requireAccess } from "@sagong/api/access";
 import { dnsSubdomainError } from "@sagong/api/meta";
 import { decodeExtraKey, decodeHeaderValue } from "@sagong/client/rest";
-import type { SentRequest } from "./authenticator.js";
+import type { SentRequest } from "./authenticator.ts";
 
 const EXTRA = "impersonate-extra-";
 const SERVICE_ACCOUNT = /^system:serviceaccount:([^:]+):([^:]+)$/;

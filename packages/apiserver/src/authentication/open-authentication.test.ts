@@ -10,10 +10,10 @@ import { webhookServer } from "@sagong/fixtures/webhook-server";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { createLocalJWKSet, jwtVerify } from "jose";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { AuthenticationOptions } from "./authentication-options.js";
-import { openAuthentication } from "./open-authentication.js";
-import { JWKS_PATH, OPENID_CONFIGURATION_PATH, openIdDocument } from "./openid-documents.js";
-import { createSentRequest } from "./testing/sent-request.js";
+import type { AuthenticationOptions } from "./authentication-options.ts";
+import { openAuthentication } from "./open-authentication.ts";
+import { JWKS_PATH, OPENID_CONFIGURATION_PATH, openIdDocument } from "./openid-documents.ts";
+import { createSentRequest } from "./testing/sent-request.ts";
 
 const clock = realClock();
 const pkiDir = mkdtempSync(join(tmpdir(), "sagong-authentication-"));

@@ -4,26 +4,26 @@ import { readFileSync } from "node:fs";
 import type { Clock, Logger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { CertificateAuthorities, openServiceAccountKey, publicKeysIn } from "@sagong/client/pki";
-import { reloadFile } from "../settings/reload-file.js";
-import { AnonymousAuthenticator } from "./anonymous.js";
-import { withAudienceCheck } from "./api-tokens.js";
-import type { AuthenticationOptions, ServiceAccountOptions } from "./authentication-options.js";
+import { reloadFile } from "../settings/reload-file.ts";
+import { AnonymousAuthenticator } from "./anonymous.ts";
+import { withAudienceCheck } from "./api-tokens.ts";
+import type { AuthenticationOptions, ServiceAccountOptions } from "./authentication-options.ts";
 import {
   type Authenticator,
   AuthenticatorChain,
   type TokenAuthenticator,
   TokenAuthenticators,
-} from "./authenticator.js";
-import { BearerTokenAuthenticator } from "./bearer-tokens.js";
-import { BootstrapTokenAuthenticator } from "./bootstrap-tokens.js";
-import { CertificateAuthenticator } from "./client-certificate.js";
-import type { AnonymousSettings } from "./oidc/authentication-configuration.js";
-import type { OpenIdOptions } from "./openid-documents.js";
-import { RequestHeaderAuthenticator } from "./request-headers.js";
-import type { ServerTokens } from "./server-tokens.js";
-import { type ServiceAccountSettings, ServiceAccountTokens } from "./service-account-tokens.js";
-import { TokenFile } from "./token-file.js";
-import { WebhookTokenAuthenticator } from "./webhook-tokens.js";
+} from "./authenticator.ts";
+import { BearerTokenAuthenticator } from "./bearer-tokens.ts";
+import { BootstrapTokenAuthenticator } from "./bootstrap-tokens.ts";
+import { CertificateAuthenticator } from "./client-certificate.ts";
+import type { AnonymousSettings } from "./oidc/authentication-configuration.ts";
+import type { OpenIdOptions } from "./openid-documents.ts";
+import { RequestHeaderAuthenticator } from "./request-headers.ts";
+import type { ServerTokens } from "./server-tokens.ts";
+import { type ServiceAccountSettings, ServiceAccountTokens } from "./service-account-tokens.ts";
+import { TokenFile } from "./token-file.ts";
+import { WebhookTokenAuthenticator } from "./webhook-tokens.ts";
 
 export interface AuthenticationDependencies {
   /** Client with the right to read all service accounts, pods and secrets. */
@@ -71,7 +71,7 @@ export async function openAuthentication(
   // These authenticators come after the cluster's own tokens, because they may need external
   // requests.
   const hasJwt = options.jwt !== undefined || options.configurationFile !== undefined;
-  const { openJwt } = hasJwt ? await import("./oidc/open-jwt.js") : {};
+  const { openJwt } = hasJwt ? await import("./oidc/open-jwt.ts") : {};
   // Called again when the configuration file changes.
   const openConfigured = () => {
     const jwt = openJwt?.(options, { clock, disallowed: accounts.settings.issuers });

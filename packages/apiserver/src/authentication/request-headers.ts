@@ -12,7 +12,7 @@ import {
   AuthenticationError,
   type Authenticator,
   type SentRequest,
-} from "./authenticator.js";
+} from "./authenticator.ts";
 
 export interface RequestHeaderNames {
   /**

@@ -3,8 +3,8 @@ import {
   addAuthenticatedGroup,
   AuthenticationError,
   type TokenAuthenticator,
-} from "./authenticator.js";
-import { INVALID_TOKEN } from "./bearer-tokens.js";
+} from "./authenticator.ts";
+import { INVALID_TOKEN } from "./bearer-tokens.ts";
 
 /** The result of a TokenReview, with the error texts of kube-apiserver. */
 export async function reviewToken(

@@ -11,7 +11,7 @@ import { timeText } from "@sagong/api/meta";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { SecretTokenClaims } from "@sagong/client/pki";
-import { AuthenticationError } from "./authenticator.js";
+import { AuthenticationError } from "./authenticator.ts";
 
 export interface SecretTokenDependencies {
   readonly client: ObjectClient;

@@ -33,10 +33,10 @@ import {
   signToken,
   type TokenClaims,
 } from "@sagong/client/pki";
-import { AuthenticationError, type TokenAuthenticator } from "./authenticator.js";
-import { CREDENTIAL_ID } from "./client-certificate.js";
-import { authenticateSecretToken } from "./service-account-secret-token.js";
-import { checkBoundObjects } from "./token-subjects.js";
+import { AuthenticationError, type TokenAuthenticator } from "./authenticator.ts";
+import { CREDENTIAL_ID } from "./client-certificate.ts";
+import { authenticateSecretToken } from "./service-account-secret-token.ts";
+import { checkBoundObjects } from "./token-subjects.ts";
 
 /** Default of kube-apiserver's --service-account-issuer. The API's default audience is the same. */
 export const API_AUDIENCE = "https://kubernetes.default.svc.cluster.local";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { TokenFile } from "./token-file.js";
+import { TokenFile } from "./token-file.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-token-file-"));
 const path = join(dir, "tokens.csv");

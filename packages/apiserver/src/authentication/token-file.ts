@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { User } from "@sagong/api";
-import type { ApiTokens } from "./api-tokens.js";
+import type { ApiTokens } from "./api-tokens.ts";
 
 /** A field and its end: a comma, a newline, or the end of the text. */
 const CSV_FIELD = /(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r?\n|$)/y;

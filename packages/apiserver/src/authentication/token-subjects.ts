@@ -14,7 +14,7 @@ import {
 } from "@sagong/api";
 import type { ObjectClient } from "@sagong/client";
 import type { NamedUid, TokenClaims } from "@sagong/client/pki";
-import { AuthenticationError } from "./authenticator.js";
+import { AuthenticationError } from "./authenticator.ts";
 
 /**
  * Tokens stay valid for this long after their object's deletion timestamp, so that a pod can finish

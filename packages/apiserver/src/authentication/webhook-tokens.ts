@@ -7,8 +7,8 @@ import type { TokenReview } from "@sagong/api/gen/authentication-v1";
 import type { TokenUser } from "@sagong/api/kinds";
 import { type Clock, errorText } from "@sagong/base";
 import type { Kubeconfig } from "@sagong/client/rest";
-import { sendReview } from "../webhook/send-review.js";
-import { AuthenticationError, type TokenAuthenticator } from "./authenticator.js";
+import { sendReview } from "../webhook/send-review.ts";
+import { AuthenticationError, type TokenAuthenticator } from "./authenticator.ts";
 
 export interface WebhookTokensOptions {
   /** `server` contains the complete URL of the webhook. */

@@ -1,8 +1,8 @@
 /** Creates the authorizers from the server's settings, in their order. */
 import { ALLOW_ALL, type Authorizer } from "@sagong/api/access";
 import type { Clock, Logger } from "@sagong/base";
-import type { AuthorizerSettings } from "./authorizer-settings.js";
-import { WebhookAuthorizer } from "./webhook-authorizer.js";
+import type { AuthorizerSettings } from "./authorizer-settings.ts";
+import { WebhookAuthorizer } from "./webhook-authorizer.ts";
 
 /** `Node` and `RBAC` need the cluster's objects, so the caller creates them. */
 export type OpenedAuthorizer = Authorizer | "Node" | "RBAC";
@@ -40,7 +40,7 @@ export function openAuthorizers(
           const conditions =
             matchConditions.length === 0
               ? undefined
-              : (await import("./request-conditions.js")).compileRequestConditions(matchConditions);
+              : (await import("./request-conditions.ts")).compileRequestConditions(matchConditions);
           return new WebhookAuthorizer(one.webhook, { ...dependencies, conditions });
         }
       }

@@ -7,13 +7,13 @@ import { parseKubernetesYaml } from "@sagong/api/codec";
 import { FieldErrors } from "@sagong/api/validation";
 import { errorText, parseDurationMs } from "@sagong/base";
 import { loadKubeconfig } from "@sagong/client/rest";
-import { checkShape, type Shape } from "../settings/check-shape.js";
+import { checkShape, type Shape } from "../settings/check-shape.ts";
 import {
   AUTHORIZATION_MODES,
   AuthorizationSettingsError,
   type AuthorizerSettings,
   type WebhookAuthorizerSettings,
-} from "./authorizer-settings.js";
+} from "./authorizer-settings.ts";
 
 const VERSIONS = ["v1", "v1beta1", "v1alpha1"].map((one) => `apiserver.config.k8s.io/${one}`);
 const SHAPE: Shape = {

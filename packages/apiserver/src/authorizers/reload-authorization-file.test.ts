@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { afterEach, expect, it } from "vitest";
-import { reloadAuthorizationFile } from "./reload-authorization-file.js";
-import type { OpenedAuthorizer } from "./open-authorizers.js";
-import { readAuthorizationFile } from "./read-authorization-file.js";
+import { reloadAuthorizationFile } from "./reload-authorization-file.ts";
+import type { OpenedAuthorizer } from "./open-authorizers.ts";
+import { readAuthorizationFile } from "./read-authorization-file.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-authorizers-"));
 const file = join(dir, "authorization.yaml");

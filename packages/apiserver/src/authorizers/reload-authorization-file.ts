@@ -1,10 +1,10 @@
 /** Watches the file of `--authorization-config`, and replaces the authorizers when it changes. */
 import { readFileSync } from "node:fs";
 import type { Clock, Logger } from "@sagong/base";
-import { reloadFile } from "../settings/reload-file.js";
-import { AuthorizationSettingsError, type AuthorizerSettings } from "./authorizer-settings.js";
-import { type OpenedAuthorizer, openAuthorizers } from "./open-authorizers.js";
-import { readAuthorizationFile } from "./read-authorization-file.js";
+import { reloadFile } from "../settings/reload-file.ts";
+import { AuthorizationSettingsError, type AuthorizerSettings } from "./authorizer-settings.ts";
+import { type OpenedAuthorizer, openAuthorizers } from "./open-authorizers.ts";
+import { readAuthorizationFile } from "./read-authorization-file.ts";
 
 /** `first` is the file's content at the server's start. Returns the function that stops watching. */
 export function reloadAuthorizationFile(

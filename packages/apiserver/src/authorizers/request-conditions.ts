@@ -9,7 +9,7 @@ import {
 } from "@sagong/api/cel";
 import type { SubjectAccessReviewSpec } from "@sagong/api/gen/authorization-v1";
 import { errorText } from "@sagong/base";
-import { AuthorizationSettingsError } from "./authorizer-settings.js";
+import { AuthorizationSettingsError } from "./authorizer-settings.ts";
 
 /**
  * The cost limit of one expression. Kubernetes calls it PerCallLimit (k8s.io/apiserver,

@@ -7,8 +7,8 @@ import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { type WebhookServer, webhookServer } from "@sagong/fixtures/webhook-server";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { openAuthorizers } from "./open-authorizers.js";
-import { readAuthorizationFile } from "./read-authorization-file.js";
+import { openAuthorizers } from "./open-authorizers.ts";
+import { readAuthorizationFile } from "./read-authorization-file.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-authorizers-"));
 const questions: unknown[] = [];

@@ -15,9 +15,9 @@ import type {
   SubjectAccessReviewSpec,
 } from "@sagong/api/gen/authorization-v1";
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import { sendReview } from "../webhook/send-review.js";
-import type { WebhookAuthorizerSettings } from "./authorizer-settings.js";
-import type { RequestConditions } from "./request-conditions.js";
+import { sendReview } from "../webhook/send-review.ts";
+import type { WebhookAuthorizerSettings } from "./authorizer-settings.ts";
+import type { RequestConditions } from "./request-conditions.ts";
 
 export interface WebhookAuthorizerDependencies {
   readonly clock: Clock;

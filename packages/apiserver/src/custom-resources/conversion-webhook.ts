@@ -7,8 +7,8 @@ import { type Tree, writeJson } from "@sagong/api/codec";
 import type { CustomResourceDefinition, WebhookConversion } from "@sagong/api/gen/apiextensions-v1";
 import { FieldErrors, validateAnnotations, validateLabels } from "@sagong/api/validation";
 import { errorText, isRecord } from "@sagong/base";
-import type { WebhookClient } from "../webhook/webhook-client.js";
-import type { Convert } from "./version-conversion.js";
+import type { WebhookClient } from "../webhook/webhook-client.ts";
+import type { Convert } from "./version-conversion.ts";
 
 export interface ConversionWebhookDependencies {
   readonly webhooks: Pick<WebhookClient, "ask">;

@@ -29,13 +29,13 @@ import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { WorkQueue } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
-import { SERVER_CONTEXT } from "../admission/write-context.js";
-import type { Registry } from "../registry/registry.js";
-import { resourcePrefix } from "../storage/key-path.js";
-import type { Storage } from "../storage/storage.js";
-import type { ConversionWebhookDependencies } from "./conversion-webhook.js";
-import { withComputedStatus } from "./kind/definition-status.js";
-import { ServedDefinitions } from "./served-definitions.js";
+import { SERVER_CONTEXT } from "../admission/write-context.ts";
+import type { Registry } from "../registry/registry.ts";
+import { resourcePrefix } from "../storage/key-path.ts";
+import type { Storage } from "../storage/storage.ts";
+import type { ConversionWebhookDependencies } from "./conversion-webhook.ts";
+import { withComputedStatus } from "./kind/definition-status.ts";
+import { ServedDefinitions } from "./served-definitions.ts";
 
 export interface CustomResourcesDependencies extends ConversionWebhookDependencies {
   readonly registry: Registry;

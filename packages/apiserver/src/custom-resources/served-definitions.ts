@@ -19,15 +19,15 @@ import type {
 import { isConditionTrue, type KindDefinition, type WithSpecAndStatus } from "@sagong/api/kinds";
 import type { ServerSchema } from "@sagong/api/schema";
 import { compileCustomSchema, type JSONSchemaProps } from "@sagong/api/structural";
-import { type ConversionWebhookDependencies, convertByWebhook } from "./conversion-webhook.js";
-import { customKind } from "./kind/custom-kind.js";
-import { replaceBuiltIn } from "./replace-built-in.js";
+import { type ConversionWebhookDependencies, convertByWebhook } from "./conversion-webhook.ts";
+import { customKind } from "./kind/custom-kind.ts";
+import { replaceBuiltIn } from "./replace-built-in.ts";
 import {
   type Convert,
   relabel,
   versionConversion,
   type CompiledVersion,
-} from "./version-conversion.js";
+} from "./version-conversion.ts";
 
 export interface ServedDefinitionsDependencies extends ConversionWebhookDependencies {
   readonly catalogue: ResourceCatalogue;

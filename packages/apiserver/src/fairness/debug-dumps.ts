@@ -1,7 +1,7 @@
 /** `/debug/api_priority_and_fairness/dump_…`: priority levels, queues and waiting requests as text. Pure. */
 import { microTimeText } from "@sagong/api/meta";
 import { escapeLine } from "@sagong/base";
-import type { PriorityAndFairness } from "./priority-and-fairness.js";
+import type { PriorityAndFairness } from "./priority-and-fairness.ts";
 
 export const DUMPS_PATH = "/debug/api_priority_and_fairness/";
 

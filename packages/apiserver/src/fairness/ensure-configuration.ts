@@ -8,7 +8,7 @@ import type { FlowSchema, FlowSchemaCondition } from "@sagong/api/gen/flowcontro
 import { FLOW_SCHEMA, PRIORITY_LEVEL_CONFIGURATION } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
 import type { ObjectClient } from "@sagong/client";
-import { DEFAULT_LEVELS, DEFAULT_SCHEMAS, MANDATORY } from "./default-configuration.js";
+import { DEFAULT_LEVELS, DEFAULT_SCHEMAS, MANDATORY } from "./default-configuration.ts";
 
 /**
  * `isFirst` is true for the first call since the server's start. Suggested objects that a user

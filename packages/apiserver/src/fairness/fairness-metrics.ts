@@ -1,7 +1,7 @@
 /** Metrics of priority and fairness, with the names of kube-apiserver. */
 import type { Counter, MetricsRegistry } from "@sagong/base";
-import type { Flow } from "./priority-and-fairness.js";
-import type { PriorityLevel } from "./priority-level.js";
+import type { Flow } from "./priority-and-fairness.ts";
+import type { PriorityLevel } from "./priority-level.ts";
 
 const DISPATCHED = {
   name: "apiserver_flowcontrol_dispatched_requests_total",

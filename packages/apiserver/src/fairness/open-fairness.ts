@@ -4,10 +4,10 @@ import type { FlowSchema, PriorityLevelConfiguration } from "@sagong/api/gen/flo
 import { FLOW_SCHEMA, type KindDefinition, PRIORITY_LEVEL_CONFIGURATION } from "@sagong/api/kinds";
 import type { Clock, MetricsRegistry } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import { CachedLists } from "../registry/cached-lists.js";
-import type { Registry } from "../registry/registry.js";
-import { ensureFairnessObjects } from "./ensure-configuration.js";
-import { PriorityAndFairness } from "./priority-and-fairness.js";
+import { CachedLists } from "../registry/cached-lists.ts";
+import type { Registry } from "../registry/registry.ts";
+import { ensureFairnessObjects } from "./ensure-configuration.ts";
+import { PriorityAndFairness } from "./priority-and-fairness.ts";
 
 export interface OpenedFairness {
   readonly fairness: PriorityAndFairness;

@@ -1,10 +1,10 @@
 import type { FlowSchema, PriorityLevelConfiguration } from "@sagong/api/gen/flowcontrol-v1";
 import { MetricsRegistry, VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { renderDebugDump, DUMPS_PATH } from "./debug-dumps.js";
-import { PriorityAndFairness } from "./priority-and-fairness.js";
-import type { FlowRequest } from "./flow-rules.js";
-import { pickQueuesForFlow } from "./shuffle-sharding.js";
+import { renderDebugDump, DUMPS_PATH } from "./debug-dumps.ts";
+import { PriorityAndFairness } from "./priority-and-fairness.ts";
+import type { FlowRequest } from "./flow-rules.ts";
+import { pickQueuesForFlow } from "./shuffle-sharding.ts";
 
 function openFairness(
   seats: number,

@@ -6,16 +6,16 @@
 import { ApiError, type User } from "@sagong/api";
 import type { FlowSchema, PriorityLevelConfiguration } from "@sagong/api/gen/flowcontrol-v1";
 import type { Clock, MetricsRegistry } from "@sagong/base";
-import { DEFAULT_LEVELS, DEFAULT_SCHEMAS, MANDATORY } from "./default-configuration.js";
-import { FairnessMetrics } from "./fairness-metrics.js";
+import { DEFAULT_LEVELS, DEFAULT_SCHEMAS, MANDATORY } from "./default-configuration.ts";
+import { FairnessMetrics } from "./fairness-metrics.ts";
 import {
   canMatchUser,
   distinguisherOf,
   type FlowRequest,
   sortByPrecedence,
   schemaMatchesRequest,
-} from "./flow-rules.js";
-import { PriorityLevel, type Refusal, type QueuedRequest } from "./priority-level.js";
+} from "./flow-rules.ts";
+import { PriorityLevel, type Refusal, type QueuedRequest } from "./priority-level.ts";
 
 export interface PriorityAndFairnessDependencies {
   readonly clock: Clock;

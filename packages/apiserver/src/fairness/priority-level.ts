@@ -8,7 +8,7 @@
  *    borrowing requests end.
  */
 import type { PriorityLevelConfiguration } from "@sagong/api/gen/flowcontrol-v1";
-import { pickQueuesForFlow } from "./shuffle-sharding.js";
+import { pickQueuesForFlow } from "./shuffle-sharding.ts";
 
 export interface QueuedRequest {
   readonly flowSchema: string;

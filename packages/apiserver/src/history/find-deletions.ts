@@ -5,15 +5,15 @@
  */
 import type { KubeObject } from "@sagong/api";
 import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
-import { STORE_ROOT } from "../storage/key-path.js";
-import type { StorageEntry } from "../storage/storage.js";
-import { readChangesInRange } from "./follow-changes.js";
-import type { HistoryPartId } from "./history-keys.js";
-import { findNote, AuthorNoteTable } from "./note-table.js";
-import { firstChangePerRevision } from "./one-per-revision.js";
-import type { PastDependencies } from "./past.js";
-import type { RawValue, RecordedChange } from "./record-codec.js";
-import { rangeInPages, type HistoryPartReader } from "./record-reader.js";
+import { STORE_ROOT } from "../storage/key-path.ts";
+import type { StorageEntry } from "../storage/storage.ts";
+import { readChangesInRange } from "./follow-changes.ts";
+import type { HistoryPartId } from "./history-keys.ts";
+import { findNote, AuthorNoteTable } from "./note-table.ts";
+import { firstChangePerRevision } from "./one-per-revision.ts";
+import type { PastDependencies } from "./past.ts";
+import type { RawValue, RecordedChange } from "./record-codec.ts";
+import { rangeInPages, type HistoryPartReader } from "./record-reader.ts";
 
 export interface Deletion {
   readonly key: string;

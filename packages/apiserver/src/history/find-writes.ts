@@ -4,15 +4,15 @@
  */
 import { isBuiltInUser } from "@sagong/api/access";
 import { encodeUtf8 } from "@sagong/base";
-import { STORE_ROOT } from "../storage/key-path.js";
-import type { HistoryRecord } from "./find-deletions.js";
-import { type KeyRange, readChangesInRange } from "./follow-changes.js";
-import type { HistoryPartId } from "./history-keys.js";
-import { isQuietKey, quietRanges, rangeOfFolder } from "./listed-changes.js";
-import { AuthorNoteTable, findNote } from "./note-table.js";
-import { candidateNoteParts } from "./parts-near.js";
-import type { PastDependencies } from "./past.js";
-import type { AuthorNote, RecordedChange } from "./record-codec.js";
+import { STORE_ROOT } from "../storage/key-path.ts";
+import type { HistoryRecord } from "./find-deletions.ts";
+import { type KeyRange, readChangesInRange } from "./follow-changes.ts";
+import type { HistoryPartId } from "./history-keys.ts";
+import { isQuietKey, quietRanges, rangeOfFolder } from "./listed-changes.ts";
+import { AuthorNoteTable, findNote } from "./note-table.ts";
+import { candidateNoteParts } from "./parts-near.ts";
+import type { PastDependencies } from "./past.ts";
+import type { AuthorNote, RecordedChange } from "./record-codec.ts";
 
 export interface WritesQuery {
   /** Only writes with higher revisions. */

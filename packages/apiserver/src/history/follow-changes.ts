@@ -5,9 +5,9 @@
 import { ApiError } from "@sagong/api";
 import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import { CompactedError, EventType } from "@sagong/kv/client";
-import { STORE_ROOT } from "../storage/key-path.js";
-import type { PastDependencies } from "./past.js";
-import type { RecordedChange } from "./record-codec.js";
+import { STORE_ROOT } from "../storage/key-path.ts";
+import type { PastDependencies } from "./past.ts";
+import type { RecordedChange } from "./record-codec.ts";
 
 const PROGRESS_POLL_MS = 20;
 const TIMEOUT_MS = 10_000;

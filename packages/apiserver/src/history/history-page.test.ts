@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { keepChangesForPage, selectPage } from "./history-page.js";
-import type { RecordedChange } from "./record-codec.js";
+import { keepChangesForPage, selectPage } from "./history-page.ts";
+import type { RecordedChange } from "./record-codec.ts";
 
 const changes = fc.array(fc.nat(9), { maxLength: 30 }).map((sizes) =>
   sizes.map((size, at): RecordedChange => {

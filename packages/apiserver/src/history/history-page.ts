@@ -1,5 +1,5 @@
 /** Selects the changes of one page of an object's history. Pure. */
-import type { RecordedChange } from "./record-codec.js";
+import type { RecordedChange } from "./record-codec.ts";
 
 export interface PageQuery {
   /** The page has only changes with lower revisions. */

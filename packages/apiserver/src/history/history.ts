@@ -7,13 +7,13 @@ import { isBuiltInUser } from "@sagong/api/access";
 import type { KindDefinition } from "@sagong/api/kinds";
 import { type Clock, errorText, type Logger, TaskGroup } from "@sagong/base";
 import type { EtcdClient } from "@sagong/kv/client";
-import type { WriteNote } from "../storage/storage.js";
-import { isExcludedFromHistory } from "./history-keys.js";
-import { BUSY_FOLDERS, isListedFolder } from "./listed-changes.js";
-import { HistoryReader, type PastDependencies } from "./past.js";
-import { Recorder } from "./recorder.js";
-import { encodeAuthor } from "./stored-authors.js";
-import { WriteAuthors } from "./write-authors.js";
+import type { WriteNote } from "../storage/storage.ts";
+import { isExcludedFromHistory } from "./history-keys.ts";
+import { BUSY_FOLDERS, isListedFolder } from "./listed-changes.ts";
+import { HistoryReader, type PastDependencies } from "./past.ts";
+import { Recorder } from "./recorder.ts";
+import { encodeAuthor } from "./stored-authors.ts";
+import { WriteAuthors } from "./write-authors.ts";
 
 export interface HistoryDependencies {
   readonly store: EtcdClient;

@@ -2,8 +2,8 @@
  * Decides which writes are in the list of recent changes: those of people and programs, but not
  * what the cluster derives from them. Pure.
  */
-import type { KeyRange } from "./follow-changes.js";
-import { LEFT_OUT } from "./history-keys.js";
+import type { KeyRange } from "./follow-changes.ts";
+import { LEFT_OUT } from "./history-keys.ts";
 
 /**
  * Folders that the cluster writes all the time. They are only searched where an author note says

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseMoment } from "./moment.js";
+import { parseMoment } from "./moment.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 31, 12);
 const HOUR_MS = 3_600_000;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { AuthorNoteTable } from "./note-table.js";
+import { AuthorNoteTable } from "./note-table.ts";
 
 const notes = new AuthorNoteTable([
   { version: 9, ms: 900, user: "bob" },

@@ -2,7 +2,7 @@
  * A compact table of notes. A note holds the author and time of one write. A busy cluster has
  * hundreds of thousands of notes, and a timeline reads them again for each object.
  */
-import type { AuthorNote } from "./record-codec.js";
+import type { AuthorNote } from "./record-codec.ts";
 
 /** Approximate size of a note as an object. */
 const NOTE_BYTES = 72;

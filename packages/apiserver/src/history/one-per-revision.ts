@@ -1,4 +1,4 @@
-import type { RecordedChange } from "./record-codec.js";
+import type { RecordedChange } from "./record-codec.ts";
 
 /**
  * Keeps only a key's first change in each revision. A store transaction can change a key twice, but

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { candidateNoteParts } from "./parts-near.js";
+import { candidateNoteParts } from "./parts-near.ts";
 
 /** Six recorder runs. The third run has too many changes for one part. */
 const PARTS = [100, 200, 300, 300, 400, 500, 600].map((ms, at) => ({ to: at + 1, ms, piece: 0 }));

@@ -1,4 +1,4 @@
-import type { HistoryPartId } from "./history-keys.js";
+import type { HistoryPartId } from "./history-keys.ts";
 
 /**
  * A write's note may end up this many recorder runs after the write. A server stores its notes a

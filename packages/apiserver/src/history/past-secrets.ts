@@ -6,11 +6,11 @@
 import { forbidden, HIDDEN, hideSecretValues, type KubeObject, SECRETS } from "@sagong/api";
 import type { Authorizer } from "@sagong/api/access";
 import type { Secret } from "@sagong/api/gen/core-v1";
-import type { WriteContext } from "../admission/write-context.js";
-import type { VisibleVersions } from "../registry/visible-versions.js";
-import type { StorageEntry } from "../storage/storage.js";
-import { ALL_CHANGES } from "./history-page.js";
-import type { HistoryReader } from "./past.js";
+import type { WriteContext } from "../admission/write-context.ts";
+import type { VisibleVersions } from "../registry/visible-versions.ts";
+import type { StorageEntry } from "../storage/storage.ts";
+import { ALL_CHANGES } from "./history-page.ts";
+import type { HistoryReader } from "./past.ts";
 
 /** Placeholders in `data` are in base64, so that every client can read and write them. */
 const PLACEHOLDER = /^\*\*\* \(hidden value of revision (\d{1,16})\)$/;

@@ -1,7 +1,7 @@
 /** Presents a past state as a read-only storage. */
 import { ApiError } from "@sagong/api";
-import type { Storage, StorageEntry, StorageWatch, StoredList } from "../storage/storage.js";
-import type { HistoryReader } from "./past.js";
+import type { Storage, StorageEntry, StorageWatch, StoredList } from "../storage/storage.ts";
+import type { HistoryReader } from "./past.ts";
 
 export class PastStorage implements Storage {
   readonly #past: Pick<HistoryReader, "get" | "list">;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { decodeFolder, decodePart, encodePart, packChanges } from "./record-codec.js";
+import { decodeFolder, decodePart, encodePart, packChanges } from "./record-codec.ts";
 
 const CHANGES = Array.from({ length: 1_400 }, (_, i) => ({
   key: `/pods/default/web-${1_000 + i}`,

@@ -7,7 +7,7 @@
 import { promisify } from "node:util";
 import { brotliCompress, brotliDecompress, constants } from "node:zlib";
 import { Packr } from "msgpackr";
-import { packSizedValue, packValue } from "../storage/pack-value.js";
+import { packSizedValue, packValue } from "../storage/pack-value.ts";
 
 /** An object's bytes in the store, with their revision. */
 export interface RawValue {

@@ -12,9 +12,9 @@ import {
   partKey,
   type HistoryPartId,
   firstPartKeyAfter,
-} from "./history-keys.js";
-import { AuthorNoteTable } from "./note-table.js";
-import { candidateNoteParts } from "./parts-near.js";
+} from "./history-keys.ts";
+import { AuthorNoteTable } from "./note-table.ts";
+import { candidateNoteParts } from "./parts-near.ts";
 import {
   changesWithPrefix,
   decodeFolder,
@@ -24,9 +24,9 @@ import {
   type FolderChanges,
   type RecordedChange,
   type AuthorNote,
-} from "./record-codec.js";
-import { SharedReadCache } from "./shared-reads.js";
-import type { StoredAuthors } from "./stored-authors.js";
+} from "./record-codec.ts";
+import { SharedReadCache } from "./shared-reads.ts";
+import type { StoredAuthors } from "./stored-authors.ts";
 
 const CALL_LIMIT_MS = 10_000;
 /**

@@ -4,7 +4,7 @@
  */
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import type { EtcdClient } from "@sagong/kv/client";
-import { STATE_KEY } from "./history-keys.js";
+import { STATE_KEY } from "./history-keys.ts";
 
 export interface RecordingState {
   /** First readable revision, with its time. */

@@ -2,9 +2,9 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { decodeUtf8, silentLogger, sleep, VirtualClock } from "@sagong/base";
 import type { WatchSpec } from "@sagong/kv/client";
 import { expect, it } from "vitest";
-import { STATE_KEY } from "./history-keys.js";
-import { Recorder, type RecorderDependencies } from "./recorder.js";
-import { WriteAuthors } from "./write-authors.js";
+import { STATE_KEY } from "./history-keys.ts";
+import { Recorder, type RecorderDependencies } from "./recorder.ts";
+import { WriteAuthors } from "./write-authors.ts";
 
 const REVISIONS = 10;
 

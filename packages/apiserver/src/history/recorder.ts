@@ -24,7 +24,7 @@ import {
   type RequestOp,
   type EtcdClient,
 } from "@sagong/kv/client";
-import { STORE_ROOT } from "../storage/key-path.js";
+import { STORE_ROOT } from "../storage/key-path.ts";
 import {
   AUTHOR_KEY,
   CHANGES_PREFIX,
@@ -35,7 +35,7 @@ import {
   firstPartKeyAfter,
   STATE_KEY,
   TURN_KEY,
-} from "./history-keys.js";
+} from "./history-keys.ts";
 import {
   decodeNotes,
   encodePart,
@@ -43,11 +43,11 @@ import {
   type HistoryPart,
   type RecordedChange,
   type AuthorNote,
-} from "./record-codec.js";
-import { succeedsUnlessCompacted } from "./compacted-revisions.js";
-import { encodeState, readState, type RecordingState, type StoredState } from "./record-state.js";
-import { decodeAuthor } from "./stored-authors.js";
-import type { WriteAuthors } from "./write-authors.js";
+} from "./record-codec.ts";
+import { succeedsUnlessCompacted } from "./compacted-revisions.ts";
+import { encodeState, readState, type RecordingState, type StoredState } from "./record-state.ts";
+import { decodeAuthor } from "./stored-authors.ts";
+import type { WriteAuthors } from "./write-authors.ts";
 
 export interface RecorderDependencies {
   readonly store: Pick<EtcdClient, "put" | "range" | "txn" | "watch">;

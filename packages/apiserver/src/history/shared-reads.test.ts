@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { SharedReadCache } from "./shared-reads.js";
+import { SharedReadCache } from "./shared-reads.ts";
 
 describe("SharedReadCache", () => {
   it("shares one read among all callers, and evicts the oldest result when full", async () => {

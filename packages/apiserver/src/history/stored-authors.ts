@@ -4,14 +4,14 @@
  * The store keeps that key's versions until the recorder has copied them.
  */
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
-import { STORE_ROOT } from "../storage/key-path.js";
-import type { WriteNote } from "../storage/storage.js";
-import { readChangesInRange } from "./follow-changes.js";
-import { AUTHOR_KEY } from "./history-keys.js";
-import { AuthorNoteTable } from "./note-table.js";
-import type { PastDependencies } from "./past.js";
-import type { AuthorNote, RawValue } from "./record-codec.js";
-import { readState } from "./record-state.js";
+import { STORE_ROOT } from "../storage/key-path.ts";
+import type { WriteNote } from "../storage/storage.ts";
+import { readChangesInRange } from "./follow-changes.ts";
+import { AUTHOR_KEY } from "./history-keys.ts";
+import { AuthorNoteTable } from "./note-table.ts";
+import type { PastDependencies } from "./past.ts";
+import type { AuthorNote, RawValue } from "./record-codec.ts";
+import { readState } from "./record-state.ts";
 
 type AuthorRow = readonly [ms: number, user: string, ...busyFolders: string[]];
 

@@ -1,8 +1,8 @@
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { PutResponse, type EtcdClient } from "@sagong/kv/client";
 import { expect, it } from "vitest";
-import { decodeNotes, type AuthorNote } from "./record-codec.js";
-import { WriteAuthors } from "./write-authors.js";
+import { decodeNotes, type AuthorNote } from "./record-codec.ts";
+import { WriteAuthors } from "./write-authors.ts";
 
 it("lists author notes as pending until the store has saved them", async () => {
   const { store, authors, flushed } = await startFlush("ann");

@@ -13,8 +13,8 @@ import {
   type Timer,
 } from "@sagong/base";
 import type { EtcdClient } from "@sagong/kv/client";
-import { authorNotesKey } from "./history-keys.js";
-import { encodeNotes, type AuthorNote } from "./record-codec.js";
+import { authorNotesKey } from "./history-keys.ts";
+import { encodeNotes, type AuthorNote } from "./record-codec.ts";
 
 export interface WriteAuthorsDependencies {
   readonly store: Pick<EtcdClient, "put">;

@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { MAX_ANSWER_BYTES } from "@sagong/api/limits";
 import type { HttpRequest } from "@sagong/rpc";
 import { expect, it } from "vitest";
-import { sendText } from "../server/http-exchange.js";
-import { InnerResponse } from "../server/transaction/inner-exchange.js";
+import { sendText } from "../server/http-exchange.ts";
+import { InnerResponse } from "../server/transaction/inner-exchange.ts";
 
 const SOURCES = new URL("..", import.meta.url);
 

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { realClock } from "@sagong/base/real";
 import { expect, it } from "vitest";
-import { TimeSliceScheduler } from "./turns.js";
+import { TimeSliceScheduler } from "./turns.ts";
 
 /**
  * Runs requests whose steps take the given times. Returns the steps, with `|` for each turn of the

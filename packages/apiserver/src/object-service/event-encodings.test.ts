@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { decodeUtf8 } from "@sagong/base";
 import { expect, it } from "vitest";
-import { EventEncodings } from "./event-encodings.js";
+import { EventEncodings } from "./event-encodings.ts";
 
 const stored = { metadata: { name: "web" }, spec: { replicas: 1 } };
 

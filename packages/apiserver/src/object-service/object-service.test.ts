@@ -20,7 +20,7 @@ import { GrpcObjectClient } from "@sagong/client/grpc";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import { createMemoryChannel, implement, RpcError, type ServerCall } from "@sagong/rpc";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { createObjectService, type ObjectServiceOptions } from "./object-service.js";
+import { createObjectService, type ObjectServiceOptions } from "./object-service.ts";
 
 const clock = realClock();
 const ALICE = { commonName: "alice", organizations: ["boaters"] };

@@ -54,10 +54,10 @@ import {
   type ServerCall,
   type ServiceImplementation,
 } from "@sagong/rpc";
-import type { Turns } from "../limits/turns.js";
-import type { ComponentMetrics } from "./component-metrics.js";
-import { EventEncodings } from "./event-encodings.js";
-import { splitListResponse } from "./list-parts.js";
+import type { Turns } from "../limits/turns.ts";
+import type { ComponentMetrics } from "./component-metrics.ts";
+import { EventEncodings } from "./event-encodings.ts";
+import { splitListResponse } from "./list-parts.ts";
 import {
   conditionOf,
   parseJsonField,
@@ -67,10 +67,10 @@ import {
   propagationOf,
   resourceOf,
   writeOptions,
-} from "./read-request.js";
-import { WatchBatches } from "./watch-batches.js";
-import { streamResponsesWhenReady } from "./write-answers.js";
-import { callEndedError, WriteLimiter } from "./write-window.js";
+} from "./read-request.ts";
+import { WatchBatches } from "./watch-batches.ts";
+import { streamResponsesWhenReady } from "./write-answers.ts";
+import { callEndedError, WriteLimiter } from "./write-window.ts";
 
 export interface ObjectServiceOptions {
   /**

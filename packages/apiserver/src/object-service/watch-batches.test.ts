@@ -2,7 +2,7 @@ import type { WatchEvent } from "@sagong/api";
 import type { WatchObjectsBatch } from "@sagong/api/gen/grpc/object";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { describe, expect, it, vi } from "vitest";
-import { WatchBatches } from "./watch-batches.js";
+import { WatchBatches } from "./watch-batches.ts";
 
 interface SourceStats {
   taken: number;

@@ -6,8 +6,8 @@ import type { KubeObject, ServiceRanges } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { KindDefinition } from "@sagong/api/kinds";
 import type { Random } from "@sagong/base";
-import type { Storage } from "../storage/storage.js";
-import { allocateService, releaseService } from "./service-ip-port-allocator.js";
+import type { Storage } from "../storage/storage.ts";
+import { allocateService, releaseService } from "./service-ip-port-allocator.ts";
 
 export interface AllocationContext {
   readonly storage: Storage;

@@ -14,8 +14,8 @@ import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { SERVER_CONTEXT } from "../admission/write-context.js";
-import { type WriteContent, writeObject } from "./write-object.js";
+import { SERVER_CONTEXT } from "../admission/write-context.ts";
+import { type WriteContent, writeObject } from "./write-object.ts";
 
 const RUNS_PER_KIND = 10;
 /** Deep enough to reach a probe's port in a cron job's template. */

@@ -2,9 +2,9 @@ import { NODES, PODS } from "@sagong/api";
 import { MetricsRegistry, VirtualClock } from "@sagong/base";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
-import { AuditPolicy } from "../audit/audit-policy.js";
-import { AuditTrail } from "../audit/audit-trail.js";
-import { AuditedClient } from "./audited-client.js";
+import { AuditPolicy } from "../audit/audit-policy.ts";
+import { AuditTrail } from "../audit/audit-trail.ts";
+import { AuditedClient } from "./audited-client.ts";
 
 it("the audit log records allowed and denied requests of components", async () => {
   const clock = new VirtualClock();

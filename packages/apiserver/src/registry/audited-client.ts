@@ -22,8 +22,8 @@ import {
   type WatchOptions,
 } from "@sagong/client";
 import { type ResourcePath, resourcePath } from "@sagong/client/rest";
-import type { AuditTrail } from "../audit/audit-trail.js";
-import type { RequestAudit } from "../audit/request-audit.js";
+import type { AuditTrail } from "../audit/audit-trail.ts";
+import type { RequestAudit } from "../audit/request-audit.ts";
 
 interface AuditedRequest extends ResourcePath {
   readonly verb: string;

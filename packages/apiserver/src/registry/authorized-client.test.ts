@@ -3,7 +3,7 @@ import type { Authorizer } from "@sagong/api/access";
 import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { AuthorizedClient } from "./authorized-client.js";
+import { AuthorizedClient } from "./authorized-client.ts";
 
 const ALICE = { name: "alice", groups: ["system:authenticated"] };
 const KEY = { namespace: "default", name: "a" };

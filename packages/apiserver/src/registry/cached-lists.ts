@@ -5,7 +5,7 @@
  */
 import type { KubeObject } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
-import type { WatchCache } from "../storage/watch-cache.js";
+import type { WatchCache } from "../storage/watch-cache.ts";
 
 interface CachedList {
   readonly cache: WatchCache;

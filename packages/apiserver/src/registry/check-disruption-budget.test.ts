@@ -1,7 +1,7 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodDisruptionBudget, PodDisruptionBudgetStatus } from "@sagong/api/gen/policy-v1";
 import { describe, expect, it } from "vitest";
-import { checkDisruptionBudget, withRecordedDisruption } from "./check-disruption-budget.js";
+import { checkDisruptionBudget, withRecordedDisruption } from "./check-disruption-budget.ts";
 
 function pod(phase: string, isReady = true, more: Partial<Pod["metadata"]> = {}): Pod {
   return {

@@ -7,11 +7,11 @@ import type { Lease } from "@sagong/api/gen/coordination-v1";
 import type { ComponentStatus } from "@sagong/api/gen/core-v1";
 import { type KindDefinition, LEASE } from "@sagong/api/kinds";
 import { type Clock, errorText } from "@sagong/base";
-import { CachedObject } from "../storage/cached-object.js";
-import { objectKey } from "../storage/key-path.js";
-import type { Storage } from "../storage/storage.js";
-import type { ListedObjects } from "./list-objects.js";
-import { type ListSelection, selectionPredicate } from "./selection-predicate.js";
+import { CachedObject } from "../storage/cached-object.ts";
+import { objectKey } from "../storage/key-path.ts";
+import type { Storage } from "../storage/storage.ts";
+import type { ListedObjects } from "./list-objects.ts";
+import { type ListSelection, selectionPredicate } from "./selection-predicate.ts";
 
 interface Dependencies {
   /** Storage that contains the leases. */

@@ -1,9 +1,9 @@
 import type { KubeObject } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
-import { CachedObject } from "../storage/cached-object.js";
-import type { Storage } from "../storage/storage.js";
-import type { ListedObjects } from "./list-objects.js";
-import { type ListSelection, selectionPredicate } from "./selection-predicate.js";
+import { CachedObject } from "../storage/cached-object.ts";
+import type { Storage } from "../storage/storage.ts";
+import type { ListedObjects } from "./list-objects.ts";
+import { type ListSelection, selectionPredicate } from "./selection-predicate.ts";
 
 interface ComputedKindSource {
   readonly find: () => Promise<readonly KubeObject[]>;

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { decodeContinue, encodeContinue } from "./continue-token.js";
+import { decodeContinue, encodeContinue } from "./continue-token.ts";
 
 describe("continue tokens", () => {
   it("round-trip through encoding and decoding", async () => {

@@ -8,9 +8,9 @@ import type { ResourceQuota } from "@sagong/api/gen/core-v1";
 import { isReview, type KindDefinition } from "@sagong/api/kinds";
 import { type CountedObjects, counterOf, quotaStatus } from "@sagong/api/quota";
 import type { Clock } from "@sagong/base";
-import { resourcePrefix } from "../storage/key-path.js";
-import type { Storage } from "../storage/storage.js";
-import { PENDING_VERSION } from "../storage/transaction-storage.js";
+import { resourcePrefix } from "../storage/key-path.ts";
+import type { Storage } from "../storage/storage.ts";
+import { PENDING_VERSION } from "../storage/transaction-storage.ts";
 
 export interface CountDependencies {
   readonly catalogue: ResourceCatalogue;

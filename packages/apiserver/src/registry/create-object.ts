@@ -7,27 +7,27 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { alreadyExists, badRequest, type KubeObject, noUniqueNameError } from "@sagong/api";
 import { type KindDefinition, validateCreate } from "@sagong/api/kinds";
 import { generateName } from "@sagong/api/meta";
-import type { WriteContext } from "../admission/write-context.js";
-import { withResourceVersion } from "../storage/cached-object.js";
-import { objectKey } from "../storage/key-path.js";
+import type { WriteContext } from "../admission/write-context.ts";
+import { withResourceVersion } from "../storage/cached-object.ts";
+import { objectKey } from "../storage/key-path.ts";
 import {
   applyDefaults,
   fromStored,
   toStored,
   withoutResourceVersion,
-} from "../storage/stored-form.js";
-import { allocatorOf } from "./allocators.js";
-import { checkWrittenSize } from "./check-written-size.js";
-import { getExpectedVersion } from "./expected-version.js";
-import { createWithCache, type CreateWithCacheDependencies } from "./create-with-cache.js";
+} from "../storage/stored-form.ts";
+import { allocatorOf } from "./allocators.ts";
+import { checkWrittenSize } from "./check-written-size.ts";
+import { getExpectedVersion } from "./expected-version.ts";
+import { createWithCache, type CreateWithCacheDependencies } from "./create-with-cache.ts";
 import {
   nowText,
   restoreIfSecret,
   runSlowValidation,
   throwIfInvalid,
   type WriteDependencies,
-} from "./write-dependencies.js";
-import { dropDuplicateOwners, warnAboutObject } from "./write-warnings.js";
+} from "./write-dependencies.ts";
+import { dropDuplicateOwners, warnAboutObject } from "./write-warnings.ts";
 
 const MAX_NAME_ATTEMPTS = 8;
 

@@ -3,10 +3,10 @@ import { CONFIG_MAPS, NAMESPACES } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { MemoryStorage } from "../storage/memory-storage.js";
-import type { StorageEntry, StorageWatch } from "../storage/storage.js";
-import { InProcessClient } from "./in-process-client.js";
-import { Registry } from "./registry.js";
+import { MemoryStorage } from "../storage/memory-storage.ts";
+import type { StorageEntry, StorageWatch } from "../storage/storage.ts";
+import { InProcessClient } from "./in-process-client.ts";
+import { Registry } from "./registry.ts";
 
 /**
  * Storage whose watches never report a change, so the cache stays as it was first read. Counts the

@@ -5,9 +5,9 @@
  * being deleted, even with several API servers.
  */
 import { isApiError, type KubeObject, type ObjectKey, type Resource } from "@sagong/api";
-import { NonRetryableRefusal } from "../admission/final-refusal.js";
-import type { StorageCondition } from "../storage/storage.js";
-import type { WriteDependencies } from "./write-dependencies.js";
+import { NonRetryableRefusal } from "../admission/final-refusal.ts";
+import type { StorageCondition } from "../storage/storage.ts";
+import type { WriteDependencies } from "./write-dependencies.ts";
 
 export interface CreateWithCacheDependencies extends WriteDependencies {
   /** The objects that admission has read so far, as conditions of the write. */

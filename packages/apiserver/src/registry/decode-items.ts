@@ -1,7 +1,7 @@
 /** Converts the items of a list to the form that clients see. Packed items must be decoded for this. */
 import type { KubeObject, Steps } from "@sagong/api";
-import { CachedObject } from "../storage/cached-object.js";
-import { fromStored, type ServedForm } from "../storage/stored-form.js";
+import { CachedObject } from "../storage/cached-object.ts";
+import { fromStored, type ServedForm } from "../storage/stored-form.ts";
 
 export function* decodeItems(
   kind: ServedForm,

@@ -8,14 +8,14 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 import { type KindDefinition, withCondition } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
-import type { DeleteOptions, WriteContext } from "../admission/write-context.js";
-import { withResourceVersion } from "../storage/cached-object.js";
-import { objectKey } from "../storage/key-path.js";
-import { fromStored, withoutResourceVersion } from "../storage/stored-form.js";
-import { allocatorOf } from "./allocators.js";
-import { canBeRemoved } from "./finalizers.js";
-import { guaranteedUpdate } from "./guaranteed-update.js";
-import { type WriteDependencies } from "./write-dependencies.js";
+import type { DeleteOptions, WriteContext } from "../admission/write-context.ts";
+import { withResourceVersion } from "../storage/cached-object.ts";
+import { objectKey } from "../storage/key-path.ts";
+import { fromStored, withoutResourceVersion } from "../storage/stored-form.ts";
+import { allocatorOf } from "./allocators.ts";
+import { canBeRemoved } from "./finalizers.ts";
+import { guaranteedUpdate } from "./guaranteed-update.ts";
+import { type WriteDependencies } from "./write-dependencies.ts";
 
 export interface DeleteRequest {
   readonly kind: KindDefinition;

@@ -1,9 +1,9 @@
 /** Deletes an object that cannot be decrypted or decoded, without finalizers and admission (KEP-3926). */
 import { ApiError, conflict } from "@sagong/api";
-import { objectKey } from "../storage/key-path.js";
-import { UnreadableObjectError } from "../storage/unreadable-object-error.js";
-import type { UpdateTarget } from "./guaranteed-update.js";
-import { getStoredOrThrow, type WriteDependencies } from "./write-dependencies.js";
+import { objectKey } from "../storage/key-path.ts";
+import { UnreadableObjectError } from "../storage/unreadable-object-error.ts";
+import type { UpdateTarget } from "./guaranteed-update.ts";
+import { getStoredOrThrow, type WriteDependencies } from "./write-dependencies.ts";
 
 /** Rejects with `ApiError`: NotFound, or Conflict if the object is readable. */
 export async function deleteUnreadable(

@@ -12,10 +12,10 @@ import type { Preconditions } from "@sagong/api/gen/meta-v1";
 import type { Eviction, PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import { type KindDefinition, POD_DISRUPTION_BUDGET, withCondition } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
-import { type DeleteOptions, SERVER_CONTEXT } from "../admission/write-context.js";
-import { checkDisruptionBudget, withRecordedDisruption } from "./check-disruption-budget.js";
-import type { WriteTarget } from "./write-object.js";
-import type { WriteSubject } from "./write-verbs.js";
+import { type DeleteOptions, SERVER_CONTEXT } from "../admission/write-context.ts";
+import { checkDisruptionBudget, withRecordedDisruption } from "./check-disruption-budget.ts";
+import type { WriteTarget } from "./write-object.ts";
+import type { WriteSubject } from "./write-verbs.ts";
 
 const EVICTED = {
   type: "DisruptionTarget",

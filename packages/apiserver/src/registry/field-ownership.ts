@@ -36,7 +36,7 @@ import {
 } from "@sagong/api/managed-fields";
 import type { Schema } from "@sagong/api/schema";
 import { isRecord } from "@sagong/base";
-import type { WriteContext } from "../admission/write-context.js";
+import type { WriteContext } from "../admission/write-context.ts";
 
 type ManagedFields = readonly ManagedFieldsEntry[] | undefined;
 

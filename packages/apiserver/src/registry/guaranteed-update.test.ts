@@ -2,12 +2,12 @@ import { ApiError, CONFIG_MAPS, conflict, type KubeObject, ResourceCatalogue } f
 import type { KindDefinition } from "@sagong/api/kinds";
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { SERVER_CONTEXT } from "../admission/write-context.js";
-import type { StorageEntry } from "../storage/storage.js";
-import { guaranteedUpdate, type TryUpdate } from "./guaranteed-update.js";
-import { ObjectCache } from "./object-cache.js";
-import type { WriteDependencies } from "./write-dependencies.js";
-import { WriteQueues } from "./write-queues.js";
+import { SERVER_CONTEXT } from "../admission/write-context.ts";
+import type { StorageEntry } from "../storage/storage.ts";
+import { guaranteedUpdate, type TryUpdate } from "./guaranteed-update.ts";
+import { ObjectCache } from "./object-cache.ts";
+import type { WriteDependencies } from "./write-dependencies.ts";
+import { WriteQueues } from "./write-queues.ts";
 
 const KIND = new ResourceCatalogue().find(CONFIG_MAPS) as KindDefinition; // The kind is stored.
 const key = { namespace: "default", name: "a" };

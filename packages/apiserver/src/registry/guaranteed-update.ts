@@ -7,10 +7,10 @@
 import { isApiError, type KubeObject, type ObjectKey, type StatusReason } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
 import { assertDefined } from "@sagong/base";
-import type { WriteContext } from "../admission/write-context.js";
-import { objectKey } from "../storage/key-path.js";
-import type { StorageEntry } from "../storage/storage.js";
-import { getStoredOrThrow, type WriteDependencies } from "./write-dependencies.js";
+import type { WriteContext } from "../admission/write-context.ts";
+import { objectKey } from "../storage/key-path.ts";
+import type { StorageEntry } from "../storage/storage.ts";
+import { getStoredOrThrow, type WriteDependencies } from "./write-dependencies.ts";
 
 export interface UpdateTarget {
   readonly kind: KindDefinition;

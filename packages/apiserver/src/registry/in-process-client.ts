@@ -32,12 +32,12 @@ import type {
   WatchOptions,
   WriteOptions,
 } from "@sagong/client";
-import { managerOfUser, SERVER_USER } from "../admission/write-context.js";
-import type { ServerTokens } from "../authentication/server-tokens.js";
-import type { RemoteObjects } from "./other-servers.js";
-import type { Registry } from "./registry.js";
-import { eventObject } from "./watch-objects.js";
-import { type WriteContent, writeObject, type WriteRequest } from "./write-object.js";
+import { managerOfUser, SERVER_USER } from "../admission/write-context.ts";
+import type { ServerTokens } from "../authentication/server-tokens.ts";
+import type { RemoteObjects } from "./other-servers.ts";
+import type { Registry } from "./registry.ts";
+import { eventObject } from "./watch-objects.ts";
+import { type WriteContent, writeObject, type WriteRequest } from "./write-object.ts";
 
 export interface InProcessDependencies {
   readonly registry: Registry;

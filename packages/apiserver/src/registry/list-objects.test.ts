@@ -4,7 +4,7 @@ import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { ListQuery } from "./list-objects.js";
+import type { ListQuery } from "./list-objects.ts";
 
 const COLORS = ["red", "green", "blue"] as const;
 

@@ -14,12 +14,12 @@ import {
 import type { ListMeta } from "@sagong/api/gen/meta-v1";
 import type { KindDefinition } from "@sagong/api/kinds";
 import { FieldErrors } from "@sagong/api/validation";
-import { CachedObject } from "../storage/cached-object.js";
-import { objectKey, resourcePrefix } from "../storage/key-path.js";
-import type { Storage } from "../storage/storage.js";
-import type { WatchedValue } from "../storage/watch-broadcaster.js";
-import type { CacheList, WatchCache } from "../storage/watch-cache.js";
-import { decodeContinue, encodeContinue, expiredPageError } from "./continue-token.js";
+import { CachedObject } from "../storage/cached-object.ts";
+import { objectKey, resourcePrefix } from "../storage/key-path.ts";
+import type { Storage } from "../storage/storage.ts";
+import type { WatchedValue } from "../storage/watch-broadcaster.ts";
+import type { CacheList, WatchCache } from "../storage/watch-cache.ts";
+import { decodeContinue, encodeContinue, expiredPageError } from "./continue-token.ts";
 import {
   findWatchedValue,
   type ListSelection,
@@ -27,8 +27,8 @@ import {
   selectionPredicate,
   selectItems,
   parseResourceVersion,
-} from "./selection-predicate.js";
-import { REACH_LIMIT_MS } from "./watch-objects.js";
+} from "./selection-predicate.ts";
+import { REACH_LIMIT_MS } from "./watch-objects.ts";
 
 export interface ListQuery extends ListSelection {
   /**

@@ -4,8 +4,8 @@
  */
 import type { KubeObject } from "@sagong/api";
 import { HighChurnMap } from "@sagong/base";
-import type { StorageEntry } from "../storage/storage.js";
-import type { WatchCache } from "../storage/watch-cache.js";
+import type { StorageEntry } from "../storage/storage.ts";
+import type { WatchCache } from "../storage/watch-cache.ts";
 
 /**
  * Maximum number of this server's own writes to cache per resource. The watch usually reports a

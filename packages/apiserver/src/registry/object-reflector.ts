@@ -4,8 +4,8 @@
  */
 import { keyOf, keyText, type KubeObject, type ObjectKey, type Pause } from "@sagong/api";
 import { type Clock, sleep } from "@sagong/base";
-import type { CachedObject } from "../storage/cached-object.js";
-import type { CacheWatch, WatchCache } from "../storage/watch-cache.js";
+import type { CachedObject } from "../storage/cached-object.ts";
+import type { CacheWatch, WatchCache } from "../storage/watch-cache.ts";
 
 /** `object` is in the stored form, and undefined if it was deleted. */
 export type ObjectListener = (key: ObjectKey, object: KubeObject | undefined) => void;

@@ -4,9 +4,9 @@
  */
 import { keyOf, type KubeObject } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
-import { withResourceVersion } from "../storage/cached-object.js";
-import { objectKey, resourcePrefix } from "../storage/key-path.js";
-import { PENDING_VERSION, type TransactionStorage } from "../storage/transaction-storage.js";
+import { withResourceVersion } from "../storage/cached-object.ts";
+import { objectKey, resourcePrefix } from "../storage/key-path.ts";
+import { PENDING_VERSION, type TransactionStorage } from "../storage/transaction-storage.ts";
 
 interface MergedList {
   readonly cached: readonly KubeObject[];

@@ -6,10 +6,10 @@ import { ControllerContext } from "@sagong/client/controller";
 import { ResourceQuotaController } from "@sagong/controllers";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { awaitWithClock, waitRandomTurns, withRandomDelays } from "../../test/random-delays.js";
-import { InProcessClient } from "./in-process-client.js";
-import { MemoryStorage } from "../storage/memory-storage.js";
-import { Registry } from "./registry.js";
+import { awaitWithClock, waitRandomTurns, withRandomDelays } from "../../test/random-delays.ts";
+import { InProcessClient } from "./in-process-client.ts";
+import { MemoryStorage } from "../storage/memory-storage.ts";
+import { Registry } from "./registry.ts";
 
 const KEY = { namespace: "default", name: "team" };
 const LIMIT = 4;

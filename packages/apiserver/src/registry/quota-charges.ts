@@ -9,14 +9,14 @@
 import { ApiError, keyOf, type KubeObject } from "@sagong/api";
 import type { ResourceQuota } from "@sagong/api/gen/core-v1";
 import { type KindDefinition, RESOURCE_QUOTA } from "@sagong/api/kinds";
-import type { AdmissionRequest } from "../admission/admission.js";
-import { chargeQuotas, mayIncreaseUsage } from "../admission/resource-quota.js";
-import { withResourceVersion } from "../storage/cached-object.js";
-import { objectKey, resourcePrefix } from "../storage/key-path.js";
-import type { StorageChange } from "../storage/storage.js";
-import { withoutResourceVersion } from "../storage/stored-form.js";
-import { type CountDependencies, computeNewQuotaStatus } from "./count-pending-quota.js";
-import type { WriteQueues } from "./write-queues.js";
+import type { AdmissionRequest } from "../admission/admission.ts";
+import { chargeQuotas, mayIncreaseUsage } from "../admission/resource-quota.ts";
+import { withResourceVersion } from "../storage/cached-object.ts";
+import { objectKey, resourcePrefix } from "../storage/key-path.ts";
+import type { StorageChange } from "../storage/storage.ts";
+import { withoutResourceVersion } from "../storage/stored-form.ts";
+import { type CountDependencies, computeNewQuotaStatus } from "./count-pending-quota.ts";
+import type { WriteQueues } from "./write-queues.ts";
 
 export interface QuotaChargesDependencies extends CountDependencies {
   /**

@@ -5,12 +5,12 @@
  */
 import type { ObjectKey } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
-import { CachedObject } from "../storage/cached-object.js";
-import { objectKey } from "../storage/key-path.js";
-import type { Storage } from "../storage/storage.js";
-import type { WatchCache } from "../storage/watch-cache.js";
-import { parseResourceVersion } from "./selection-predicate.js";
-import { REACH_LIMIT_MS } from "./watch-objects.js";
+import { CachedObject } from "../storage/cached-object.ts";
+import { objectKey } from "../storage/key-path.ts";
+import type { Storage } from "../storage/storage.ts";
+import type { WatchCache } from "../storage/watch-cache.ts";
+import { parseResourceVersion } from "./selection-predicate.ts";
+import { REACH_LIMIT_MS } from "./watch-objects.ts";
 
 export interface ReadRequest {
   readonly kind: KindDefinition;

@@ -25,47 +25,47 @@ import { ALLOW_ALL, type Authorizer } from "@sagong/api/access";
 import { isReview, type KindDefinition, listKindOf, type StoredVersions } from "@sagong/api/kinds";
 import type { Schema } from "@sagong/api/schema";
 import type { Clock, Logger, Random } from "@sagong/base";
-import type { AdmissionChain } from "../admission/admission-chain.js";
-import { createAdmission } from "../admission/create-admission.js";
-import { DryRunAdmission } from "../admission/dry-run-admission.js";
-import { RESOURCE_QUOTA } from "../admission/plugin-table.js";
+import type { AdmissionChain } from "../admission/admission-chain.ts";
+import { createAdmission } from "../admission/create-admission.ts";
+import { DryRunAdmission } from "../admission/dry-run-admission.ts";
+import { RESOURCE_QUOTA } from "../admission/plugin-table.ts";
 import {
   type DeleteOptions,
   SERVER_CONTEXT,
   type WriteContext,
-} from "../admission/write-context.js";
-import { CachedObject, withResourceVersion } from "../storage/cached-object.js";
-import { EncodingCache } from "../storage/encoding-cache.js";
-import { objectKey, resourcePrefix } from "../storage/key-path.js";
-import type { Storage } from "../storage/storage.js";
-import { StorageView } from "../storage/storage-view.js";
-import { applyDefaults, fromStored } from "../storage/stored-form.js";
-import { VersionedStorage } from "../storage/versioned-storage.js";
-import { WatchCache } from "../storage/watch-cache.js";
-import { CachedLists } from "./cached-lists.js";
-import { listComponents } from "./component-statuses.js";
-import { listComputed } from "./computed-objects.js";
-import { createObject } from "./create-object.js";
-import { decodeItems, decodeItemsLazily } from "./decode-items.js";
-import { deleteObject } from "./delete-object.js";
-import { deleteUnreadable } from "./delete-unreadable.js";
-import { FieldOwnership } from "./field-ownership.js";
-import { type ListedObjects, listMetadata, listObjects, type ListQuery } from "./list-objects.js";
-import { ObjectCache } from "./object-cache.js";
-import type { PendingLists } from "./pending-lists.js";
-import { QuotaCharger } from "./quota-charges.js";
-import { findObject, type ReadRequest } from "./read-object.js";
-import { Transaction } from "./transaction.js";
-import { type ObjectUpdate, updateObject } from "./update-object.js";
-import { VisibleVersions } from "./visible-versions.js";
+} from "../admission/write-context.ts";
+import { CachedObject, withResourceVersion } from "../storage/cached-object.ts";
+import { EncodingCache } from "../storage/encoding-cache.ts";
+import { objectKey, resourcePrefix } from "../storage/key-path.ts";
+import type { Storage } from "../storage/storage.ts";
+import { StorageView } from "../storage/storage-view.ts";
+import { applyDefaults, fromStored } from "../storage/stored-form.ts";
+import { VersionedStorage } from "../storage/versioned-storage.ts";
+import { WatchCache } from "../storage/watch-cache.ts";
+import { CachedLists } from "./cached-lists.ts";
+import { listComponents } from "./component-statuses.ts";
+import { listComputed } from "./computed-objects.ts";
+import { createObject } from "./create-object.ts";
+import { decodeItems, decodeItemsLazily } from "./decode-items.ts";
+import { deleteObject } from "./delete-object.ts";
+import { deleteUnreadable } from "./delete-unreadable.ts";
+import { FieldOwnership } from "./field-ownership.ts";
+import { type ListedObjects, listMetadata, listObjects, type ListQuery } from "./list-objects.ts";
+import { ObjectCache } from "./object-cache.ts";
+import type { PendingLists } from "./pending-lists.ts";
+import { QuotaCharger } from "./quota-charges.ts";
+import { findObject, type ReadRequest } from "./read-object.ts";
+import { Transaction } from "./transaction.ts";
+import { type ObjectUpdate, updateObject } from "./update-object.ts";
+import { VisibleVersions } from "./visible-versions.ts";
 import {
   REACH_LIMIT_MS,
   type RegistryEvent,
   watchObjects,
   type WatchQuery,
-} from "./watch-objects.js";
-import { getStoredOrThrow, type WriteDependencies } from "./write-dependencies.js";
-import { WriteQueues } from "./write-queues.js";
+} from "./watch-objects.ts";
+import { getStoredOrThrow, type WriteDependencies } from "./write-dependencies.ts";
+import { WriteQueues } from "./write-queues.ts";
 
 export interface RegistryDependencies {
   readonly schema: Schema;

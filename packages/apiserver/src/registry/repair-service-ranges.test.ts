@@ -3,7 +3,7 @@ import type { Service } from "@sagong/api/gen/core-v1";
 import { realClock } from "@sagong/base/real";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
-import { ServiceRangeRepair } from "./repair-service-ranges.js";
+import { ServiceRangeRepair } from "./repair-service-ranges.ts";
 
 const clusterIP = "10.96.3.3";
 const metadata = { namespace: "default", name: "web" };

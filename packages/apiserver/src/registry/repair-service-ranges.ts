@@ -5,9 +5,9 @@
  */
 import type { Service } from "@sagong/api/gen/core-v1";
 import { SERVICE } from "@sagong/api/kinds";
-import { resourcePrefix } from "../storage/key-path.js";
-import type { Storage } from "../storage/storage.js";
-import { holderRecordOf, IP_RANGE, keysOf, PORT_RANGE } from "./service-ip-port-allocator.js";
+import { resourcePrefix } from "../storage/key-path.ts";
+import type { Storage } from "../storage/storage.ts";
+import { holderRecordOf, IP_RANGE, keysOf, PORT_RANGE } from "./service-ip-port-allocator.ts";
 
 interface OrphanedAllocation {
   readonly version: number;

@@ -11,9 +11,9 @@ import {
   parseLabelSelector,
   requiredValueOf,
 } from "@sagong/api/selectors";
-import { CachedObject } from "../storage/cached-object.js";
-import type { Field } from "../storage/object-packer.js";
-import type { WatchedValue } from "../storage/watch-broadcaster.js";
+import { CachedObject } from "../storage/cached-object.ts";
+import type { Field } from "../storage/object-packer.ts";
+import type { WatchedValue } from "../storage/watch-broadcaster.ts";
 
 /** Whether an object is selected. A cached object is not decoded for this. */
 export type SelectionPredicate = (object: CachedObject | KubeObject) => boolean;

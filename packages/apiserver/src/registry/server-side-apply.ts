@@ -1,8 +1,8 @@
 /** Server-side apply of a whole object, which is created if it does not exist, or of a subresource. */
 import { apiVersionOf, conflict, type KubeObject, methodNotAllowed } from "@sagong/api";
 import { timeText } from "@sagong/api/meta";
-import { type DecodedApplyConfiguration, patchTypeError } from "./read-applied-configuration.js";
-import type { WriteTarget, WriteResult } from "./write-object.js";
+import { type DecodedApplyConfiguration, patchTypeError } from "./read-applied-configuration.ts";
+import type { WriteTarget, WriteResult } from "./write-object.ts";
 import {
   authorizeCreate,
   updateThroughAccessor,
@@ -10,7 +10,7 @@ import {
   createTopLevelObject,
   updateOrCreate,
   type WriteSubject,
-} from "./write-verbs.js";
+} from "./write-verbs.ts";
 
 export async function serverSideApply(
   subject: WriteSubject,

@@ -27,9 +27,9 @@ import {
 } from "@sagong/api/kinds";
 import { type IpRange, ipText, parseIp, rangeText } from "@sagong/api/meta";
 import { FieldErrors } from "@sagong/api/validation";
-import { resourcePrefix } from "../storage/key-path.js";
-import type { AllocationContext } from "./allocators.js";
-import { findFreeNumber, ipNumbers, portNumbers, type NumberRange } from "./find-free-number.js";
+import { resourcePrefix } from "../storage/key-path.ts";
+import type { AllocationContext } from "./allocators.ts";
+import { findFreeNumber, ipNumbers, portNumbers, type NumberRange } from "./find-free-number.ts";
 
 export const IP_RANGE = "/ranges/serviceips/";
 export const PORT_RANGE = "/ranges/servicenodeports/";

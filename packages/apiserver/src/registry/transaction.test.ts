@@ -4,9 +4,9 @@ import { loadSchema } from "@sagong/api/load-schema";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { SERVER_CONTEXT } from "../admission/write-context.js";
-import { MemoryStorage } from "../storage/memory-storage.js";
-import { Registry } from "./registry.js";
+import { SERVER_CONTEXT } from "../admission/write-context.ts";
+import { MemoryStorage } from "../storage/memory-storage.ts";
+import { Registry } from "./registry.ts";
 
 const metadata = { namespace: "shop", name: "settings" };
 let registry: Registry;

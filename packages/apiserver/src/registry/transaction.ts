@@ -3,11 +3,11 @@
  * registry.
  */
 import type { KindDefinition } from "@sagong/api/kinds";
-import { SERVER_CONTEXT, type WriteContext } from "../admission/write-context.js";
-import type { Storage } from "../storage/storage.js";
-import { TransactionStorage } from "../storage/transaction-storage.js";
-import { PendingLists } from "./pending-lists.js";
-import type { Registry, RegistryDependencies } from "./registry.js";
+import { SERVER_CONTEXT, type WriteContext } from "../admission/write-context.ts";
+import type { Storage } from "../storage/storage.ts";
+import { TransactionStorage } from "../storage/transaction-storage.ts";
+import { PendingLists } from "./pending-lists.ts";
+import type { Registry, RegistryDependencies } from "./registry.ts";
 
 type RecordAuthor = NonNullable<RegistryDependencies["recordAuthor"]>;
 type NoteOf = NonNullable<RegistryDependencies["noteOf"]>;

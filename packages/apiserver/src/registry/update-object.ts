@@ -14,29 +14,29 @@ import {
   validateUpdate,
 } from "@sagong/api/kinds";
 import { isSameOwnership } from "@sagong/api/managed-fields";
-import type { WriteContext } from "../admission/write-context.js";
-import { withResourceVersion } from "../storage/cached-object.js";
-import { objectKey } from "../storage/key-path.js";
-import type { StorageChange, StorageEntry } from "../storage/storage.js";
+import type { WriteContext } from "../admission/write-context.ts";
+import { withResourceVersion } from "../storage/cached-object.ts";
+import { objectKey } from "../storage/key-path.ts";
+import type { StorageChange, StorageEntry } from "../storage/storage.ts";
 import {
   applyDefaults,
   fromStored,
   toStored,
   withoutResourceVersion,
-} from "../storage/stored-form.js";
-import { allocatorOf } from "./allocators.js";
-import { checkWrittenSize } from "./check-written-size.js";
-import { getExpectedVersion } from "./expected-version.js";
-import { canBeRemoved } from "./finalizers.js";
-import { guaranteedUpdate } from "./guaranteed-update.js";
+} from "../storage/stored-form.ts";
+import { allocatorOf } from "./allocators.ts";
+import { checkWrittenSize } from "./check-written-size.ts";
+import { getExpectedVersion } from "./expected-version.ts";
+import { canBeRemoved } from "./finalizers.ts";
+import { guaranteedUpdate } from "./guaranteed-update.ts";
 import {
   nowText,
   restoreIfSecret,
   runSlowValidation,
   throwIfInvalid,
   type WriteDependencies,
-} from "./write-dependencies.js";
-import { dropDuplicateOwners, warnAboutObject } from "./write-warnings.js";
+} from "./write-dependencies.ts";
+import { dropDuplicateOwners, warnAboutObject } from "./write-warnings.ts";
 
 export interface ObjectUpdate {
   readonly kind: KindDefinition;

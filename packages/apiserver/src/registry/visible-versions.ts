@@ -13,7 +13,7 @@ import {
 } from "@sagong/api";
 import type { Authorizer } from "@sagong/api/access";
 import { requiredValueOf } from "@sagong/api/selectors";
-import type { ListSelection } from "./selection-predicate.js";
+import type { ListSelection } from "./selection-predicate.ts";
 
 export class VisibleVersions {
   readonly #authorizer: Authorizer;

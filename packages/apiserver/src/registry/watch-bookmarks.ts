@@ -3,8 +3,8 @@
  * current version, so that the client's next watch can continue from there.
  */
 import type { Clock, Timer } from "@sagong/base";
-import { CachedObject } from "../storage/cached-object.js";
-import type { CacheWatch, WatchCache } from "../storage/watch-cache.js";
+import { CachedObject } from "../storage/cached-object.ts";
+import type { CacheWatch, WatchCache } from "../storage/watch-cache.ts";
 
 /** Interval of bookmarks, as in kube-apiserver. */
 const BOOKMARK_MS = 60_000;

@@ -4,7 +4,7 @@ import { CONFIG_MAP } from "@sagong/api/kinds";
 import { VirtualClock } from "@sagong/base";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { describe, expect, it } from "vitest";
-import { eventObject, type RegistryEvent, type WatchQuery } from "./watch-objects.js";
+import { eventObject, type RegistryEvent, type WatchQuery } from "./watch-objects.ts";
 
 const MINUTE_MS = 60_000;
 

@@ -17,13 +17,13 @@ import {
 } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
 import { type Clock, type Random, randomFraction, type Timer } from "@sagong/base";
-import { CachedObject } from "../storage/cached-object.js";
-import { resourcePrefix } from "../storage/key-path.js";
-import { Memo } from "../storage/memo.js";
-import { fromStored, type ServedForm } from "../storage/stored-form.js";
-import type { CacheWatch, WatchCache } from "../storage/watch-cache.js";
-import type { CacheChange } from "../storage/watch-window.js";
-import { WatchStoppedError } from "../storage/watcher-group.js";
+import { CachedObject } from "../storage/cached-object.ts";
+import { resourcePrefix } from "../storage/key-path.ts";
+import { Memo } from "../storage/memo.ts";
+import { fromStored, type ServedForm } from "../storage/stored-form.ts";
+import type { CacheWatch, WatchCache } from "../storage/watch-cache.ts";
+import type { CacheChange } from "../storage/watch-window.ts";
+import { WatchStoppedError } from "../storage/watcher-group.ts";
 import {
   findWatchedValue,
   type ListSelection,
@@ -32,8 +32,8 @@ import {
   selectionPredicate,
   selectItems,
   parseResourceVersion,
-} from "./selection-predicate.js";
-import { createBookmark, WatchBookmarks } from "./watch-bookmarks.js";
+} from "./selection-predicate.ts";
+import { createBookmark, WatchBookmarks } from "./watch-bookmarks.ts";
 
 export interface WatchQuery extends ListSelection {
   readonly resourceVersion?: string | undefined;

@@ -12,14 +12,14 @@ import type { StatusCause } from "@sagong/api/gen/meta-v1";
 import type { KindDefinition } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
 import { FieldErrors } from "@sagong/api/validation";
-import type { AdmissionReader } from "../admission/admission.js";
-import type { AdmissionChain } from "../admission/admission-chain.js";
-import type { WriteContext } from "../admission/write-context.js";
-import { objectKey } from "../storage/key-path.js";
-import type { Storage, StorageEntry, WriteNote } from "../storage/storage.js";
-import type { FieldOwnership } from "./field-ownership.js";
-import type { QuotaCharger } from "./quota-charges.js";
-import type { WriteQueues } from "./write-queues.js";
+import type { AdmissionReader } from "../admission/admission.ts";
+import type { AdmissionChain } from "../admission/admission-chain.ts";
+import type { WriteContext } from "../admission/write-context.ts";
+import { objectKey } from "../storage/key-path.ts";
+import type { Storage, StorageEntry, WriteNote } from "../storage/storage.ts";
+import type { FieldOwnership } from "./field-ownership.ts";
+import type { QuotaCharger } from "./quota-charges.ts";
+import type { WriteQueues } from "./write-queues.ts";
 
 export interface WriteDependencies extends AdmissionReader {
   readonly admission: AdmissionChain;

@@ -15,21 +15,21 @@ import { checkObjectSize } from "@sagong/api/codec";
 import { type ExpectedKind, isReview, type ObjectSource, readObject } from "@sagong/api/kinds";
 import type { Schema } from "@sagong/api/schema";
 import type { Clock } from "@sagong/base";
-import type { DeleteOptions, WriteContext } from "../admission/write-context.js";
-import { reviewToken } from "../authentication/review-token.js";
-import type { ServerTokens } from "../authentication/server-tokens.js";
-import { type ObjectPatch, patchObject } from "./patch-object.js";
-import { readAppliedConfiguration } from "./read-applied-configuration.js";
-import type { Registry } from "./registry.js";
-import { serverSideApply } from "./server-side-apply.js";
-import { subresourceAccess } from "./subresource-access.js";
+import type { DeleteOptions, WriteContext } from "../admission/write-context.ts";
+import { reviewToken } from "../authentication/review-token.ts";
+import type { ServerTokens } from "../authentication/server-tokens.ts";
+import { type ObjectPatch, patchObject } from "./patch-object.ts";
+import { readAppliedConfiguration } from "./read-applied-configuration.ts";
+import type { Registry } from "./registry.ts";
+import { serverSideApply } from "./server-side-apply.ts";
+import { subresourceAccess } from "./subresource-access.ts";
 import {
   createSubresource,
   createTopLevelObject,
   patchObjectOrSubresource,
   handlePut,
-} from "./write-verbs.js";
-import { dropDuplicateOwners, warn } from "./write-warnings.js";
+} from "./write-verbs.ts";
+import { dropDuplicateOwners, warn } from "./write-warnings.ts";
 
 type Parse = (expected: ExpectedKind) => ObjectSource | Promise<ObjectSource>;
 

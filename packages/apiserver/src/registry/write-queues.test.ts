@@ -1,7 +1,7 @@
 import { delay, VirtualClock } from "@sagong/base";
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { awaitWithClock } from "../../test/random-delays.js";
-import { WriteQueues } from "./write-queues.js";
+import { awaitWithClock } from "../../test/random-delays.ts";
+import { WriteQueues } from "./write-queues.ts";
 
 let clock: VirtualClock;
 let queues: WriteQueues;

@@ -14,7 +14,7 @@
 import { setMaxListeners } from "node:events";
 import { ApiError } from "@sagong/api";
 import { Backoff, type BackoffPolicy, type Clock, HighChurnMap } from "@sagong/base";
-import type { RequestLifetime } from "../admission/write-context.js";
+import type { RequestLifetime } from "../admission/write-context.ts";
 
 /** Default of kube-apiserver's --request-timeout. */
 export const REQUEST_TIMEOUT_MS = 60_000;

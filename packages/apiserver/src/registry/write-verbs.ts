@@ -17,13 +17,13 @@ import type { TokenRequest } from "@sagong/api/gen/authentication-v1";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import type { DecodedObject, KindDefinition, SubresourceAccessor } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
-import type { WriteContext } from "../admission/write-context.js";
-import { objectKey } from "../storage/key-path.js";
-import { evictPod } from "./evict-pod.js";
-import { getExpectedVersion } from "./expected-version.js";
-import type { SubresourceAccess } from "./subresource-access.js";
-import type { WriteTarget, WriteResult } from "./write-object.js";
-import { warn, warnAboutKind } from "./write-warnings.js";
+import type { WriteContext } from "../admission/write-context.ts";
+import { objectKey } from "../storage/key-path.ts";
+import { evictPod } from "./evict-pod.ts";
+import { getExpectedVersion } from "./expected-version.ts";
+import type { SubresourceAccess } from "./subresource-access.ts";
+import type { WriteTarget, WriteResult } from "./write-object.ts";
+import { warn, warnAboutKind } from "./write-warnings.ts";
 
 export interface WriteSubject {
   readonly kind: KindDefinition;

@@ -13,10 +13,10 @@ import {
   unappliedWarnings,
 } from "@sagong/api/kinds";
 import type { Schema } from "@sagong/api/schema";
-import type { WriteContext } from "../admission/write-context.js";
-import { fromStored } from "../storage/stored-form.js";
-import type { Registry } from "./registry.js";
-import { tlsSecretWarnings } from "./tls-secret-warnings.js";
+import type { WriteContext } from "../admission/write-context.ts";
+import { fromStored } from "../storage/stored-form.ts";
+import type { Registry } from "./registry.ts";
+import { tlsSecretWarnings } from "./tls-secret-warnings.ts";
 
 export function warn({ notes }: WriteContext, warnings: readonly string[]): void {
   for (const warning of warnings) notes?.warn(warning);

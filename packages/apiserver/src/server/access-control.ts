@@ -29,14 +29,14 @@ import {
 import { ADMIN_ACCESS, type Authorizer, nodeNameOf, UnionAuthorizer } from "@sagong/api/access";
 import { isReview } from "@sagong/api/kinds";
 import type { Clock } from "@sagong/base";
-import { addDefaults } from "../authorization/defaults/add-defaults.js";
-import { CLUSTER_ROLES as KUBERNETES_ROLES } from "../authorization/defaults/cluster-roles.js";
-import { NodeAuthorizer } from "../authorization/node/node-access.js";
-import { NodeGraph } from "../authorization/node/node-graph.js";
-import { RbacPolicy } from "../authorization/rbac/rbac-policy.js";
-import type { OpenedAuthorizer } from "../authorizers/open-authorizers.js";
-import { ObjectReflector } from "../registry/object-reflector.js";
-import type { Registry } from "../registry/registry.js";
+import { addDefaults } from "../authorization/defaults/add-defaults.ts";
+import { CLUSTER_ROLES as KUBERNETES_ROLES } from "../authorization/defaults/cluster-roles.ts";
+import { NodeAuthorizer } from "../authorization/node/node-access.ts";
+import { NodeGraph } from "../authorization/node/node-graph.ts";
+import { RbacPolicy } from "../authorization/rbac/rbac-policy.ts";
+import type { OpenedAuthorizer } from "../authorizers/open-authorizers.ts";
+import { ObjectReflector } from "../registry/object-reflector.ts";
+import type { Registry } from "../registry/registry.ts";
 
 export class AccessControl {
   readonly authorizer: Authorizer;

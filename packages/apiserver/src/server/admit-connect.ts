@@ -3,10 +3,10 @@
  * before the connection is opened.
  */
 import { apiVersionOf, parseQueryBoolean, type ServedDefinition } from "@sagong/api";
-import { findSubresource } from "../admission/matching/subresource.js";
-import { SERVER_CONTEXT } from "../admission/write-context.js";
-import { sendWarnings } from "./http-exchange.js";
-import { isStoredResourceCall, keyOfCall, type ResourceCall } from "./resource-request.js";
+import { findSubresource } from "../admission/matching/subresource.ts";
+import { SERVER_CONTEXT } from "../admission/write-context.ts";
+import { sendWarnings } from "./http-exchange.ts";
+import { isStoredResourceCall, keyOfCall, type ResourceCall } from "./resource-request.ts";
 
 const SWITCHES: readonly string[] = ["stderr", "stdin", "stdout", "tty"];
 const LISTS: readonly string[] = ["command", "ports"];

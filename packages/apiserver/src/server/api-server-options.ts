@@ -5,13 +5,13 @@ import type { FlagTexts } from "@sagong/client/controller";
 import type { KeyPair } from "@sagong/client/pki";
 import type { EtcdClientOptions } from "@sagong/kv/client";
 import type { Channel, Transport } from "@sagong/rpc";
-import type { AdmissionSettings } from "../admission/admission-settings.js";
-import type { AuditSettings } from "../audit/open-audit.js";
-import type { AuthenticationOptions } from "../authentication/authentication-options.js";
-import type { AuthorizerSettings } from "../authorizers/authorizer-settings.js";
-import type { EncryptionSettings } from "../storage/encryption/reload-configuration.js";
-import type { KubernetesFormat } from "../storage/kubernetes-format.js";
-import type { InFlightLimits } from "./in-flight.js";
+import type { AdmissionSettings } from "../admission/admission-settings.ts";
+import type { AuditSettings } from "../audit/open-audit.ts";
+import type { AuthenticationOptions } from "../authentication/authentication-options.ts";
+import type { AuthorizerSettings } from "../authorizers/authorizer-settings.ts";
+import type { EncryptionSettings } from "../storage/encryption/reload-configuration.ts";
+import type { KubernetesFormat } from "../storage/kubernetes-format.ts";
+import type { InFlightLimits } from "./in-flight.ts";
 
 export interface StartApiServerOptions {
   /** Store endpoints (`http://host:port`), or channels if the store is in this process. */

@@ -2,7 +2,7 @@
 import { limitJsonDepth } from "@sagong/base";
 import type { Clock } from "@sagong/base";
 import { type AgentAddress, type NodeClient, requestAgent } from "@sagong/client/agent";
-import { readBody } from "./read-body.js";
+import { readBody } from "./read-body.ts";
 
 export interface AgentQuestion {
   readonly agent: AgentAddress;

@@ -3,7 +3,7 @@ import type { AccessAttributes, User } from "@sagong/api";
 import { type Authorizer, type DecisionListener, requireAccess } from "@sagong/api/access";
 import { requiredValueOf } from "@sagong/api/selectors";
 import type { HttpRequest } from "@sagong/rpc";
-import type { RequestRoute } from "./request-route.js";
+import type { RequestRoute } from "./request-route.ts";
 
 type RouteAccess = Pick<RequestRoute, "info" | "url" | "verb">;
 

@@ -1,9 +1,9 @@
 /** Starts the audit entry of a request, before it is processed. */
 import type { User } from "@sagong/api";
 import type { HttpRequest } from "@sagong/rpc";
-import type { AuditTrail } from "../audit/audit-trail.js";
-import type { RequestAudit } from "../audit/request-audit.js";
-import type { RequestRoute } from "./request-route.js";
+import type { AuditTrail } from "../audit/audit-trail.ts";
+import type { RequestAudit } from "../audit/request-audit.ts";
+import type { RequestRoute } from "./request-route.ts";
 
 export interface AuditableRequest {
   readonly request: HttpRequest;

@@ -14,7 +14,7 @@ import {
   PRIORITY_LEVEL_CONFIGURATION,
   SERVICE_CIDRS,
 } from "@sagong/api/kinds";
-import type { Registry } from "../registry/registry.js";
+import type { Registry } from "../registry/registry.ts";
 
 const RESOURCES = [
   API_SERVICES,

@@ -13,8 +13,8 @@ import { silentLogger, VirtualClock } from "@sagong/base";
 
 import { advanceClock, advanceUntilSettled, openMemoryCluster } from "@sagong/insight/fork";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { readBootstrapVersions } from "./bootstrap-changes.js";
-import { BootstrapObjects } from "./bootstrap-objects.js";
+import { readBootstrapVersions } from "./bootstrap-changes.ts";
+import { BootstrapObjects } from "./bootstrap-objects.ts";
 
 const KUBERNETES = { namespace: "default", name: "kubernetes" };
 const TRACKING = "kube-apiserver-legacy-service-account-token-tracking";

@@ -24,16 +24,16 @@ import { defaultClassOf, SYSTEM_PRIORITY_CLASSES } from "@sagong/api/kinds";
 import { LOCAL_PROVISIONER } from "@sagong/api/types";
 import { type Clock, errorText, type Logger, sleep, untilNextPeriod } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import { dayText } from "../authentication/service-account-secret-token.js";
-import type { OpenedFairness } from "../fairness/open-fairness.js";
-import { ServiceRangeRepair } from "../registry/repair-service-ranges.js";
-import type { Storage } from "../storage/storage.js";
-import type { PlainSettings } from "./api-server-options.js";
-import { registerApiServices } from "./api-services.js";
-import { ensureDefaultRoles } from "./ensure-default-roles.js";
-import { type ExtensionAuthentication, publishAuthentication } from "./extension-authentication.js";
-import { type ServerAddress, ServerEndpoints } from "./server-endpoints.js";
-import { ensureServiceCidr } from "./service-cidr.js";
+import { dayText } from "../authentication/service-account-secret-token.ts";
+import type { OpenedFairness } from "../fairness/open-fairness.ts";
+import { ServiceRangeRepair } from "../registry/repair-service-ranges.ts";
+import type { Storage } from "../storage/storage.ts";
+import type { PlainSettings } from "./api-server-options.ts";
+import { registerApiServices } from "./api-services.ts";
+import { ensureDefaultRoles } from "./ensure-default-roles.ts";
+import { type ExtensionAuthentication, publishAuthentication } from "./extension-authentication.ts";
+import { type ServerAddress, ServerEndpoints } from "./server-endpoints.ts";
+import { ensureServiceCidr } from "./service-cidr.ts";
 
 export interface BootstrapDependencies {
   readonly client: ObjectClient;

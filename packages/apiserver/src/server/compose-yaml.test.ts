@@ -1,8 +1,8 @@
 import { KUBERNETES_YAML } from "@sagong/api/codec";
 import { describe, expect, it } from "vitest";
 import { parse, Parser } from "yaml";
-import { composeYaml } from "./compose-yaml.js";
-import { parseYaml } from "./parse-yaml.js";
+import { composeYaml } from "./compose-yaml.ts";
+import { parseYaml } from "./parse-yaml.ts";
 
 const lines = (count: number, make: (index: number) => string): string =>
   Array.from({ length: count }, (_, i) => `${make(i)}\n`).join("");

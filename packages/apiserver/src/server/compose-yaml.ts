@@ -6,7 +6,7 @@
 import type { Steps } from "@sagong/api";
 import { KUBERNETES_YAML } from "@sagong/api/codec";
 import { Composer, type CST, type Document, isCollection, type YAMLError } from "yaml";
-import { type CutItems, YamlSyntaxError } from "./yaml-value.js";
+import { type CutItems, YamlSyntaxError } from "./yaml-value.ts";
 
 export interface ComposedYaml {
   readonly contents: unknown;

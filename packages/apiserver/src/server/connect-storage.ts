@@ -3,13 +3,13 @@ import { loadSchema } from "@sagong/api/load-schema";
 import { ServerSchema } from "@sagong/api/schema";
 import type { Clock } from "@sagong/base";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
-import type { Encryption } from "../storage/encryption/encryption.js";
-import { KvStorage } from "../storage/kv-storage.js";
-import { LeaseManager } from "../storage/lease-manager.js";
-import { ObjectCodec } from "../storage/object-codec.js";
-import type { ConnectToMember } from "../storage/store-problem.js";
-import { WriteBatcher } from "../storage/write-batcher.js";
-import type { StartApiServerOptions } from "./api-server-options.js";
+import type { Encryption } from "../storage/encryption/encryption.ts";
+import { KvStorage } from "../storage/kv-storage.ts";
+import { LeaseManager } from "../storage/lease-manager.ts";
+import { ObjectCodec } from "../storage/object-codec.ts";
+import type { ConnectToMember } from "../storage/store-problem.ts";
+import { WriteBatcher } from "../storage/write-batcher.ts";
+import type { StartApiServerOptions } from "./api-server-options.ts";
 
 export interface ConnectedStorage {
   readonly store: EtcdClient;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { negotiateDocument, negotiateObject, offeredTypes } from "./content-negotiation.js";
+import { negotiateDocument, negotiateObject, offeredTypes } from "./content-negotiation.ts";
 
 const PROTOBUF = "application/vnd.kubernetes.protobuf";
 const TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";

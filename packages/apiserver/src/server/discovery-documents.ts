@@ -24,9 +24,9 @@ import {
   withRemoteOpenApi,
 } from "@sagong/api/openapi";
 import type { Schema } from "@sagong/api/schema";
-import type { AggregatedApis } from "../aggregation/aggregated-apis.js";
-import { openIdDocument, type OpenIdOptions } from "../authentication/openid-documents.js";
-import type { AcceptedFormat } from "./content-negotiation.js";
+import type { AggregatedApis } from "../aggregation/aggregated-apis.ts";
+import { openIdDocument, type OpenIdOptions } from "../authentication/openid-documents.ts";
+import type { AcceptedFormat } from "./content-negotiation.ts";
 
 export interface ServedDocument {
   readonly contentType: string;

@@ -2,7 +2,7 @@ import { CLUSTER_ROLES, NAMESPACES } from "@sagong/api";
 import { aggregateRules } from "@sagong/api/types";
 import { openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { expect, it, onTestFinished } from "vitest";
-import { ensureDefaultRoles } from "./ensure-default-roles.js";
+import { ensureDefaultRoles } from "./ensure-default-roles.ts";
 
 it("ensureDefaultRoles() stores an aggregated role after the roles that it aggregates", async () => {
   const cluster = await openControllerCluster({ controllers: () => [] });

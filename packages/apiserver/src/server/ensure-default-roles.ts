@@ -15,11 +15,11 @@ import {
 } from "@sagong/api";
 import type { ClusterRole } from "@sagong/api/gen/rbac-v1";
 import type { ObjectClient } from "@sagong/client";
-import { defaultPolicy } from "../authorization/defaults/default-policy.js";
+import { defaultPolicy } from "../authorization/defaults/default-policy.ts";
 import {
   reconcileBinding,
   reconcileClusterRole,
-} from "../authorization/defaults/reconcile-role.js";
+} from "../authorization/defaults/reconcile-role.ts";
 
 /** Rejects if an object cannot be stored. The caller then retries all objects. */
 export async function ensureDefaultRoles(client: ObjectClient, hasOwnRoles = true): Promise<void> {

@@ -8,7 +8,7 @@ import type { X509Certificate } from "node:crypto";
 import { CONFIG_MAPS, ifFound } from "@sagong/api";
 import type { ObjectClient } from "@sagong/client";
 import { certificatesIn } from "@sagong/client/pki";
-import type { RequestHeaderSettings } from "../authentication/authentication-options.js";
+import type { RequestHeaderSettings } from "../authentication/authentication-options.ts";
 
 export interface ExtensionAuthentication {
   /** PEM certificates. */

@@ -13,14 +13,14 @@ import { requireAccess } from "@sagong/api/access";
 import { checkObjectSize, parseInteger } from "@sagong/api/codec";
 import { type ExpectedKind, readObject } from "@sagong/api/kinds";
 import { FieldErrors } from "@sagong/api/validation";
-import { type DeleteOptions, SERVER_CONTEXT } from "../admission/write-context.js";
-import { canBeRemoved } from "../registry/finalizers.js";
-import { writeObject } from "../registry/write-object.js";
-import { awaitAndSendWarnings } from "./handle-write.js";
-import { parseBody, readRequestBody } from "./read-body.js";
-import type { RequestUrl } from "./request-info.js";
-import { checkDryRun, keyOfCall, parseListOptions, type ResourceCall } from "./resource-request.js";
-import { sendList, sendObject, sendStatus } from "./send-response.js";
+import { type DeleteOptions, SERVER_CONTEXT } from "../admission/write-context.ts";
+import { canBeRemoved } from "../registry/finalizers.ts";
+import { writeObject } from "../registry/write-object.ts";
+import { awaitAndSendWarnings } from "./handle-write.ts";
+import { parseBody, readRequestBody } from "./read-body.ts";
+import type { RequestUrl } from "./request-info.ts";
+import { checkDryRun, keyOfCall, parseListOptions, type ResourceCall } from "./resource-request.ts";
+import { sendList, sendObject, sendStatus } from "./send-response.ts";
 
 export async function handleDelete(call: ResourceCall): Promise<void> {
   const { resource } = call;

@@ -6,15 +6,15 @@ import { emulationInfo, methodNotAllowed, parseEmulatedMinor } from "@sagong/api
 import { encodeUtf8, PROMETHEUS_TEXT } from "@sagong/base";
 import { buildInfo } from "@sagong/base/real";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
-import { renderDebugDump, DUMPS_PATH } from "../fairness/debug-dumps.js";
-import { negotiateDocument } from "./content-negotiation.js";
-import type { DiscoveryDocuments, ServedDocument } from "./discovery-documents.js";
-import { runHealthChecks, type HealthReport, type HealthRequest } from "./health.js";
-import { sendBodyParts } from "./http-exchange.js";
-import type { Tree } from "./media/media.js";
-import { yamlBytes } from "./media/yaml-parts.js";
-import type { RequestRoute } from "./request-route.js";
-import type { HandlerDependencies } from "./server-parts.js";
+import { renderDebugDump, DUMPS_PATH } from "../fairness/debug-dumps.ts";
+import { negotiateDocument } from "./content-negotiation.ts";
+import type { DiscoveryDocuments, ServedDocument } from "./discovery-documents.ts";
+import { runHealthChecks, type HealthReport, type HealthRequest } from "./health.ts";
+import { sendBodyParts } from "./http-exchange.ts";
+import type { Tree } from "./media/media.ts";
+import { yamlBytes } from "./media/yaml-parts.ts";
+import type { RequestRoute } from "./request-route.ts";
+import type { HandlerDependencies } from "./server-parts.ts";
 
 export interface DocumentRequest {
   readonly request: HttpRequest;

@@ -1,12 +1,12 @@
 /** Reads objects and subresources: a single one or a list. */
 import { methodNotAllowed } from "@sagong/api";
 import { unreachable } from "@sagong/base";
-import { listMetadata } from "../registry/list-objects.js";
-import { subresourceAccess } from "../registry/subresource-access.js";
-import { fromStored } from "../storage/stored-form.js";
-import { sendPodLog } from "./pod-log.js";
-import { keyOfCall, parseListOptions, type ResourceCall } from "./resource-request.js";
-import { sendList, sendObject, sendWriteResult } from "./send-response.js";
+import { listMetadata } from "../registry/list-objects.ts";
+import { subresourceAccess } from "../registry/subresource-access.ts";
+import { fromStored } from "../storage/stored-form.ts";
+import { sendPodLog } from "./pod-log.ts";
+import { keyOfCall, parseListOptions, type ResourceCall } from "./resource-request.ts";
+import { sendList, sendObject, sendWriteResult } from "./send-response.ts";
 
 export async function handleGet(call: ResourceCall): Promise<void> {
   const { resource: kind, server, info, url } = call;

@@ -16,31 +16,31 @@ import {
 } from "@sagong/api";
 import { type KindDefinition, NAMESPACE, type Verb } from "@sagong/api/kinds";
 import type { Clock } from "@sagong/base";
-import { formatTimeToSeconds } from "../history/moment.js";
-import type { HistoryReader } from "../history/past.js";
-import { createPastMask } from "../history/past-secrets.js";
-import { PastStorage } from "../history/past-storage.js";
-import { selectionPredicate, selectItems } from "../registry/selection-predicate.js";
-import { subresourceAccess } from "../registry/subresource-access.js";
-import { CachedObject, withResourceVersion } from "../storage/cached-object.js";
-import { objectKey, resourcePrefix } from "../storage/key-path.js";
-import type { Storage, StorageEntry, StoredItem } from "../storage/storage.js";
-import { fromStored } from "../storage/stored-form.js";
-import { buildAttributes } from "./authorize.js";
-import { handleUsageRequest } from "./handle-usage.js";
-import { encodeHistoryResponse, historyQuery } from "./history-answer.js";
-import { sendBodyParts, sendText } from "./http-exchange.js";
-import { withUnsetFields } from "./object-encoder.js";
-import { sendPastPodLog } from "./past-pod-log.js";
-import type { HistoryRequest } from "./past-url.js";
+import { formatTimeToSeconds } from "../history/moment.ts";
+import type { HistoryReader } from "../history/past.ts";
+import { createPastMask } from "../history/past-secrets.ts";
+import { PastStorage } from "../history/past-storage.ts";
+import { selectionPredicate, selectItems } from "../registry/selection-predicate.ts";
+import { subresourceAccess } from "../registry/subresource-access.ts";
+import { CachedObject, withResourceVersion } from "../storage/cached-object.ts";
+import { objectKey, resourcePrefix } from "../storage/key-path.ts";
+import type { Storage, StorageEntry, StoredItem } from "../storage/storage.ts";
+import { fromStored } from "../storage/stored-form.ts";
+import { buildAttributes } from "./authorize.ts";
+import { handleUsageRequest } from "./handle-usage.ts";
+import { encodeHistoryResponse, historyQuery } from "./history-answer.ts";
+import { sendBodyParts, sendText } from "./http-exchange.ts";
+import { withUnsetFields } from "./object-encoder.ts";
+import { sendPastPodLog } from "./past-pod-log.ts";
+import type { HistoryRequest } from "./past-url.ts";
 import {
   isStoredResourceCall,
   keyOfCall,
   parseIntegerParameter,
   parseListOptions,
   type ResourceCall,
-} from "./resource-request.js";
-import { negotiateFormat, sendList, sendObject, sendWriteResult } from "./send-response.js";
+} from "./resource-request.ts";
+import { negotiateFormat, sendList, sendObject, sendWriteResult } from "./send-response.ts";
 
 /** Default limit on how many deleted objects are listed for a resource. */
 const SHOWN_DELETIONS = 100;

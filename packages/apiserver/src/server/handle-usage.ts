@@ -15,10 +15,10 @@ import {
   type UsageReport,
 } from "@sagong/client/agent";
 import { queryText } from "@sagong/client/rest";
-import { askAgent } from "./ask-agent.js";
-import { buildAttributes } from "./authorize.js";
-import { sendText } from "./http-exchange.js";
-import type { ResourceCall } from "./resource-request.js";
+import { askAgent } from "./ask-agent.ts";
+import { buildAttributes } from "./authorize.ts";
+import { sendText } from "./http-exchange.ts";
+import type { ResourceCall } from "./resource-request.ts";
 
 type UsageCall = ResourceCall<ServedDefinition>;
 

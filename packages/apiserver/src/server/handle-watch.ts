@@ -5,12 +5,12 @@
 import { ApiError, invalidOptions, isApiError, parseQueryBoolean } from "@sagong/api";
 import { FieldErrors } from "@sagong/api/validation";
 import { errorText } from "@sagong/base";
-import type { WatchQuery } from "../registry/watch-objects.js";
-import type { StreamMedia } from "./media/media.js";
-import { parseIntegerParameter, parseListOptions, type ResourceCall } from "./resource-request.js";
-import { createObjectEncoder, streamMediaOf, encodeValue } from "./send-response.js";
-import { ResponseWriter, type WatchEventWriter } from "./watch-event-writer.js";
-import { isWebSocketRequest, openSocketWriter } from "./watch-websocket.js";
+import type { WatchQuery } from "../registry/watch-objects.ts";
+import type { StreamMedia } from "./media/media.ts";
+import { parseIntegerParameter, parseListOptions, type ResourceCall } from "./resource-request.ts";
+import { createObjectEncoder, streamMediaOf, encodeValue } from "./send-response.ts";
+import { ResponseWriter, type WatchEventWriter } from "./watch-event-writer.ts";
+import { isWebSocketRequest, openSocketWriter } from "./watch-websocket.ts";
 
 /**
  * Errors about the requested version. They are sent as a watch event, even before any other event.

@@ -9,15 +9,15 @@ import {
 import { duplicateFields, JsonSyntaxError, parseJson } from "@sagong/api/codec";
 import type { ExpectedKind, ObjectSource } from "@sagong/api/kinds";
 import type { PatchType } from "@sagong/client";
-import type { WriteContext } from "../admission/write-context.js";
-import type { ObjectPatch } from "../registry/patch-object.js";
-import { type WriteContent, writeObject, type WriteResult } from "../registry/write-object.js";
-import { sendWarnings } from "./http-exchange.js";
-import { parseYamlInSteps } from "./parse-yaml.js";
-import { mediaTypeOf, parseBody, readRequestBody, unsupportedMediaType } from "./read-body.js";
-import { parseWriteOptions, type ResourceCall } from "./resource-request.js";
-import { sendWriteResult } from "./send-response.js";
-import { YamlSyntaxError } from "./yaml-value.js";
+import type { WriteContext } from "../admission/write-context.ts";
+import type { ObjectPatch } from "../registry/patch-object.ts";
+import { type WriteContent, writeObject, type WriteResult } from "../registry/write-object.ts";
+import { sendWarnings } from "./http-exchange.ts";
+import { parseYamlInSteps } from "./parse-yaml.ts";
+import { mediaTypeOf, parseBody, readRequestBody, unsupportedMediaType } from "./read-body.ts";
+import { parseWriteOptions, type ResourceCall } from "./resource-request.ts";
+import { sendWriteResult } from "./send-response.ts";
+import { YamlSyntaxError } from "./yaml-value.ts";
 
 type WriteCall = ResourceCall<ServedDefinition>;
 

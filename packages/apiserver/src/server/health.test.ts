@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { HealthMetrics } from "@sagong/base";
-import { type HealthCheck, runHealthChecks } from "./health.js";
+import { type HealthCheck, runHealthChecks } from "./health.ts";
 
 const HOOK = "poststarthook/start-system-namespaces-controller";
 

@@ -8,14 +8,14 @@ import type { KubeObject, Pause } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import { MAX_ANSWER_BYTES } from "@sagong/api/limits";
 import { encodeUtf8 } from "@sagong/base";
-import type { PageQuery } from "../history/history-page.js";
-import { formatTimeToSeconds } from "../history/moment.js";
-import type { ObjectChange, ObjectHistory } from "../history/past.js";
-import { ResponseSizeBudget, responseTooLargeError } from "../limits/answer-budget.js";
-import type { StorageEntry } from "../storage/storage.js";
-import { jsonListParts } from "./http-exchange.js";
-import type { RequestUrl } from "./request-info.js";
-import { parseIntegerParameter } from "./resource-request.js";
+import type { PageQuery } from "../history/history-page.ts";
+import { formatTimeToSeconds } from "../history/moment.ts";
+import type { ObjectChange, ObjectHistory } from "../history/past.ts";
+import { ResponseSizeBudget, responseTooLargeError } from "../limits/answer-budget.ts";
+import type { StorageEntry } from "../storage/storage.ts";
+import { jsonListParts } from "./http-exchange.ts";
+import type { RequestUrl } from "./request-info.ts";
+import { parseIntegerParameter } from "./resource-request.ts";
 
 /** Default limit on how many changes an object's history shows, latest first. */
 const SHOWN_CHANGES = 500;

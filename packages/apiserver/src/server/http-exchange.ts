@@ -6,8 +6,8 @@ import { writeJson } from "@sagong/api/codec";
 import { encodeUtf8 } from "@sagong/base";
 import { encodeHeaderValue } from "@sagong/client/rest";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
-import { ResponseSizeBudget, responseTooLargeError } from "../limits/answer-budget.js";
-import { TURN } from "./media/media.js";
+import { ResponseSizeBudget, responseTooLargeError } from "../limits/answer-budget.ts";
+import { TURN } from "./media/media.ts";
 
 export interface ResponseBody {
   readonly code: number;

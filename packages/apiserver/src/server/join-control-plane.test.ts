@@ -4,8 +4,8 @@ import { expect, it } from "vitest";
 import {
   JOINING_CONTROL_PLANES,
   JOINING_NODES,
-} from "../authorization/defaults/bootstrap-token-roles.js";
-import { type KeySharing, joinControlPlane } from "./join-control-plane.js";
+} from "../authorization/defaults/bootstrap-token-roles.ts";
+import { type KeySharing, joinControlPlane } from "./join-control-plane.ts";
 
 const SECRETS = { keys: { "ca.key": "the authority's key" }, storeEndpoints: ["https://10.0.0.1"] };
 const SHARING: KeySharing = { secrets: () => Promise.resolve(SECRETS) };

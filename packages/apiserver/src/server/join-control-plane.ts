@@ -7,10 +7,10 @@ import { ApiError, badRequest, forbidden, methodNotAllowed, type User } from "@s
 import { errorText, limitJsonDepth } from "@sagong/base";
 import { sealBox, type SealedBox, type SharedKeys } from "@sagong/client/pki";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
-import { JOINING_CONTROL_PLANES } from "../authorization/defaults/bootstrap-token-roles.js";
-import { sendText } from "./http-exchange.js";
-import { OWN_PATHS } from "./own-paths.js";
-import { readRequestBody } from "./read-body.js";
+import { JOINING_CONTROL_PLANES } from "../authorization/defaults/bootstrap-token-roles.ts";
+import { sendText } from "./http-exchange.ts";
+import { OWN_PATHS } from "./own-paths.ts";
+import { readRequestBody } from "./read-body.ts";
 
 export const KEYS_PATH: string = OWN_PATHS.join;
 

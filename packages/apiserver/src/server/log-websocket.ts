@@ -4,7 +4,7 @@ import { ApiError } from "@sagong/api";
 import { headerValues } from "@sagong/client/rest";
 import { acceptWebsocket } from "@sagong/client/streaming";
 import type { HttpRequest } from "@sagong/rpc";
-import { protocolsWithoutToken } from "../authentication/bearer-tokens.js";
+import { protocolsWithoutToken } from "../authentication/bearer-tokens.ts";
 
 const BINARY = "binary.k8s.io";
 /** Messages contain base64 text, for clients that cannot read binary data. */

@@ -1,9 +1,9 @@
 import { CONFIG_MAP } from "@sagong/api/kinds";
 import { decodeUtf8 } from "@sagong/base";
 import { expect, it } from "vitest";
-import { CachedObject } from "../storage/cached-object.js";
-import { JSON_MEDIA } from "./media/json-media.js";
-import { ObjectEncoder } from "./object-encoder.js";
+import { CachedObject } from "../storage/cached-object.ts";
+import { JSON_MEDIA } from "./media/json-media.ts";
+import { ObjectEncoder } from "./object-encoder.ts";
 
 it("a Table watch computes ages at the time of each event", () => {
   let nowMs = Date.parse("2026-01-01T00:00:00Z");

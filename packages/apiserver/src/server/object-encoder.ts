@@ -14,12 +14,12 @@ import {
   type TableOptions,
 } from "@sagong/api/kinds";
 import { encodeUtf8 } from "@sagong/base";
-import { eventObject, type RegistryEvent } from "../registry/watch-objects.js";
-import { CachedObject } from "../storage/cached-object.js";
-import { Memo } from "../storage/memo.js";
-import { fromStored, type ServedForm } from "../storage/stored-form.js";
-import type { AcceptedFormat } from "./content-negotiation.js";
-import type { Media, Parts, StreamMedia, Tree } from "./media/media.js";
+import { eventObject, type RegistryEvent } from "../registry/watch-objects.ts";
+import { CachedObject } from "../storage/cached-object.ts";
+import { Memo } from "../storage/memo.ts";
+import { fromStored, type ServedForm } from "../storage/stored-form.ts";
+import type { AcceptedFormat } from "./content-negotiation.ts";
+import type { Media, Parts, StreamMedia, Tree } from "./media/media.ts";
 
 /** An object to send, from any source. */
 interface ResponseObject {

@@ -2,8 +2,8 @@ import { KUBERNETES_YAML, readJson } from "@sagong/api/codec";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
-import { parseYaml } from "./parse-yaml.js";
-import { YamlSyntaxError } from "./yaml-value.js";
+import { parseYaml } from "./parse-yaml.ts";
+import { YamlSyntaxError } from "./yaml-value.ts";
 
 describe("parseYaml()", () => {
   it("returns the written value with sorted keys", async () => {

@@ -4,8 +4,8 @@ import { checkTreeSize, YamlDepthCounter } from "@sagong/api/codec";
 import { MAX_YAML_DEPTH_LEVELS, MAX_YAML_TOKENS, tooManyError } from "@sagong/api/limits";
 import { withoutQuotedYaml } from "@sagong/base/yaml";
 import { type CST, Lexer, LineCounter, Parser } from "yaml";
-import { composeYaml } from "./compose-yaml.js";
-import { YamlSyntaxError, YamlConverter } from "./yaml-value.js";
+import { composeYaml } from "./compose-yaml.ts";
+import { YamlSyntaxError, YamlConverter } from "./yaml-value.ts";
 
 export interface ParsedYaml {
   /** Keys are sorted, like in Kubernetes' conversion to JSON. */

@@ -5,11 +5,11 @@
 import { badRequest, ifFound, type ObjectKey, parseLogOptions } from "@sagong/api";
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 import { KEPT_LINES_HEADER, KEPT_RUN_BYTES, runLogPath } from "@sagong/client/agent";
-import { forwardBody } from "./forward-body.js";
-import { sendWarnings } from "./http-exchange.js";
-import { chooseContainer, findAgentAddress } from "./pod-agent.js";
-import { openAgentLog, sendEmptyLog } from "./pod-log.js";
-import type { ResourceCall } from "./resource-request.js";
+import { forwardBody } from "./forward-body.ts";
+import { sendWarnings } from "./http-exchange.ts";
+import { chooseContainer, findAgentAddress } from "./pod-agent.ts";
+import { openAgentLog, sendEmptyLog } from "./pod-log.ts";
+import type { ResourceCall } from "./resource-request.ts";
 
 interface PastRun {
   readonly id: string;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { parseHistoryUrl } from "./past-url.js";
-import { parseRequestUrl } from "./request-info.js";
+import { parseHistoryUrl } from "./past-url.ts";
+import { parseRequestUrl } from "./request-info.ts";
 
 const of = (text: string) => {
   const { past, url } = parseHistoryUrl(parseRequestUrl(text));

@@ -6,8 +6,8 @@
  * deleted objects of a resource. Pure.
  */
 import { notServedError } from "@sagong/api";
-import { isUnlistedOwnPath, OWN_PATHS } from "./own-paths.js";
-import { decodeSegment, type RequestUrl } from "./request-info.js";
+import { isUnlistedOwnPath, OWN_PATHS } from "./own-paths.ts";
+import { decodeSegment, type RequestUrl } from "./request-info.ts";
 
 export type HistoryRequest =
   | { readonly kind: "at"; readonly when: string }

@@ -4,7 +4,7 @@ import { isSimulatedNode } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { NODE } from "@sagong/api/kinds";
 import { type AgentAddress, agentAddress } from "@sagong/client/agent";
-import type { Registry } from "../registry/registry.js";
+import type { Registry } from "../registry/registry.ts";
 
 /**
  * Returns the requested container, or else the pod's only main container. Throws `ApiError`

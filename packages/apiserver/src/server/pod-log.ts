@@ -5,13 +5,13 @@ import { POD } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
 import { type AgentAddress, requestAgent } from "@sagong/client/agent";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
-import { forwardBody } from "./forward-body.js";
-import { protocolOfStream, sendOverSocket } from "./log-websocket.js";
-import { findAgentAddress, chooseContainer } from "./pod-agent.js";
-import { readBody } from "./read-body.js";
-import type { RequestUrl } from "./request-info.js";
-import type { ApiServerDependencies } from "./server-parts.js";
-import { isWebSocketRequest } from "./watch-websocket.js";
+import { forwardBody } from "./forward-body.ts";
+import { protocolOfStream, sendOverSocket } from "./log-websocket.ts";
+import { findAgentAddress, chooseContainer } from "./pod-agent.ts";
+import { readBody } from "./read-body.ts";
+import type { RequestUrl } from "./request-info.ts";
+import type { ApiServerDependencies } from "./server-parts.ts";
+import { isWebSocketRequest } from "./watch-websocket.ts";
 
 export interface LogCall {
   readonly url: RequestUrl;

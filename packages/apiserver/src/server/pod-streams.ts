@@ -15,14 +15,14 @@ import { POD } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
 import { requestAgent } from "@sagong/client/agent";
 import type { UpgradeResponse, RequestedStreams } from "@sagong/client/streaming";
-import { protocolsWithoutToken } from "../authentication/bearer-tokens.js";
-import { sendText } from "./http-exchange.js";
-import { pipeConnections } from "./pipe-connections.js";
-import { findAgentAddress, chooseContainer } from "./pod-agent.js";
-import { readBody } from "./read-body.js";
-import type { RequestUrl } from "./request-info.js";
-import type { ResourceCall } from "./resource-request.js";
-import { spdyTranslation } from "./spdy-translation.js";
+import { protocolsWithoutToken } from "../authentication/bearer-tokens.ts";
+import { sendText } from "./http-exchange.ts";
+import { pipeConnections } from "./pipe-connections.ts";
+import { findAgentAddress, chooseContainer } from "./pod-agent.ts";
+import { readBody } from "./read-body.ts";
+import type { RequestUrl } from "./request-info.ts";
+import type { ResourceCall } from "./resource-request.ts";
+import { spdyTranslation } from "./spdy-translation.ts";
 
 /** Resolves when both sides have disconnected. Throws `ApiError`. */
 export async function connectPod(call: ResourceCall<ServedDefinition>): Promise<void> {

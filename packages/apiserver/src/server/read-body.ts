@@ -9,9 +9,9 @@ import { MAX_BODY_BYTES, tooLargeError } from "@sagong/api/limits";
 import type { Schema } from "@sagong/api/schema";
 import { errorText } from "@sagong/base";
 import type { HttpRequest } from "@sagong/rpc";
-import { PROTOBUF } from "./media/protobuf-media.js";
-import { parseYamlInSteps } from "./parse-yaml.js";
-import { YamlSyntaxError } from "./yaml-value.js";
+import { PROTOBUF } from "./media/protobuf-media.ts";
+import { parseYamlInSteps } from "./parse-yaml.ts";
+import { YamlSyntaxError } from "./yaml-value.ts";
 
 /**
  * Reads the body of a client's request. Every route gets its body here, so that the limits apply to

@@ -3,7 +3,7 @@ import type { ObjectKey, User } from "@sagong/api";
 import { isReview } from "@sagong/api/kinds";
 import { type KindDefinition, NAMESPACE } from "@sagong/api/kinds";
 import { preferredVersions } from "@sagong/api/meta";
-import type { Registry } from "../registry/registry.js";
+import type { Registry } from "../registry/registry.ts";
 
 export interface KeyPlace extends ObjectKey {
   readonly kind: KindDefinition;

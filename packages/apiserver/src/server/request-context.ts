@@ -1,7 +1,7 @@
 import type { ServedDefinition } from "@sagong/api";
-import { WarningsAndAnnotations } from "../admission/warnings-and-audit-annotations.js";
-import type { RequestSignal } from "./request-signal.js";
-import type { ResourceCall } from "./resource-request.js";
+import { WarningsAndAnnotations } from "../admission/warnings-and-audit-annotations.ts";
+import type { RequestSignal } from "./request-signal.ts";
+import type { ResourceCall } from "./resource-request.ts";
 
 export interface RequestLifecycle {
   readonly end: RequestSignal;

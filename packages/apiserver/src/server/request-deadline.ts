@@ -1,7 +1,7 @@
 /** The timeout of a request. The client chooses it, up to the server's maximum. */
 import { ApiError, badRequest } from "@sagong/api";
 import type { Clock } from "@sagong/base";
-import type { RequestUrl } from "./request-info.js";
+import type { RequestUrl } from "./request-info.ts";
 
 const UNITS_MS: Readonly<Record<string, number>> = {
   ns: 1e-6,

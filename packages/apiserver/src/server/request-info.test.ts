@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseRequestPath, parseRequestUrl, requestVerb } from "./request-info.js";
+import { parseRequestPath, parseRequestUrl, requestVerb } from "./request-info.ts";
 
 const NONE = {
   group: "",

@@ -2,7 +2,7 @@ import { realClock } from "@sagong/base/real";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import type { HttpRequest } from "@sagong/rpc";
 import { expect, it } from "vitest";
-import { metricLabelsOf, requestRoute } from "./request-route.js";
+import { metricLabelsOf, requestRoute } from "./request-route.ts";
 
 it("requestRoute() finds no cluster-scoped resource in a namespace (CVE-2019-11247)", async () => {
   const cluster = await openMemoryCluster({ clock: realClock() });

@@ -2,17 +2,17 @@
 import type { ServedDefinition } from "@sagong/api";
 import type { Verb } from "@sagong/api/kinds";
 import type { HttpRequest } from "@sagong/rpc";
-import type { Registry } from "../registry/registry.js";
-import type { RequestKind } from "./in-flight.js";
-import type { RequestLabels } from "./metrics/request-metrics.js";
-import { type HistoryRequest, parseHistoryUrl } from "./past-url.js";
+import type { Registry } from "../registry/registry.ts";
+import type { RequestKind } from "./in-flight.ts";
+import type { RequestLabels } from "./metrics/request-metrics.ts";
+import { type HistoryRequest, parseHistoryUrl } from "./past-url.ts";
 import {
   parseRequestPath,
   parseRequestUrl,
   type RequestInfo,
   type RequestUrl,
   requestVerb,
-} from "./request-info.js";
+} from "./request-info.ts";
 
 export interface RequestRoute {
   readonly url: RequestUrl;

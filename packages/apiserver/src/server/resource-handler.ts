@@ -1,18 +1,18 @@
 /** Selects the handler for a verb of a resource. */
 import { methodNotAllowed, type ServedDefinition } from "@sagong/api";
 import type { Verb } from "@sagong/api/kinds";
-import { subresourceAccess } from "../registry/subresource-access.js";
-import { admitConnect } from "./admit-connect.js";
-import { authorize } from "./authorize.js";
-import { handleDelete, handleDeleteCollection } from "./handle-delete.js";
-import { handleGet, handleList } from "./handle-object.js";
-import { handleWatch } from "./handle-watch.js";
-import { handleCreate, handlePatch, handleUpdate } from "./handle-write.js";
-import { sendWarnings } from "./http-exchange.js";
-import { connectPod } from "./pod-streams.js";
-import { handleProxy } from "./proxy/handle-proxy.js";
-import { isStoredResourceCall, type ResourceCall } from "./resource-request.js";
-import { negotiateFormat } from "./send-response.js";
+import { subresourceAccess } from "../registry/subresource-access.ts";
+import { admitConnect } from "./admit-connect.ts";
+import { authorize } from "./authorize.ts";
+import { handleDelete, handleDeleteCollection } from "./handle-delete.ts";
+import { handleGet, handleList } from "./handle-object.ts";
+import { handleWatch } from "./handle-watch.ts";
+import { handleCreate, handlePatch, handleUpdate } from "./handle-write.ts";
+import { sendWarnings } from "./http-exchange.ts";
+import { connectPod } from "./pod-streams.ts";
+import { handleProxy } from "./proxy/handle-proxy.ts";
+import { isStoredResourceCall, type ResourceCall } from "./resource-request.ts";
+import { negotiateFormat } from "./send-response.ts";
 
 /** Sends the response, or throws `ApiError`. */
 export async function handleResource(

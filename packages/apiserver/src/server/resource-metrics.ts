@@ -18,9 +18,9 @@ import {
 } from "@sagong/api/kinds";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { MachineStats, NodeClient, PodStats, StatsSummary } from "@sagong/client/agent";
-import type { Registry } from "../registry/registry.js";
-import { askAgent } from "./ask-agent.js";
-import { findAgentAddress } from "./pod-agent.js";
+import type { Registry } from "../registry/registry.ts";
+import { askAgent } from "./ask-agent.ts";
+import { findAgentAddress } from "./pod-agent.ts";
 
 export interface ResourceMetricsDependencies {
   readonly registry: Registry;

@@ -10,13 +10,13 @@ import {
 import { isReview, type KindDefinition } from "@sagong/api/kinds";
 import { FieldErrors } from "@sagong/api/validation";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
-import type { WarningsAndAnnotations } from "../admission/warnings-and-audit-annotations.js";
-import type { WriteContext } from "../admission/write-context.js";
-import type { RequestAudit } from "../audit/request-audit.js";
-import type { ListQuery } from "../registry/list-objects.js";
-import { checkFieldManager, managerOfUserAgent } from "./field-manager.js";
-import type { RequestInfo, RequestUrl } from "./request-info.js";
-import type { HandlerDependencies } from "./server-parts.js";
+import type { WarningsAndAnnotations } from "../admission/warnings-and-audit-annotations.ts";
+import type { WriteContext } from "../admission/write-context.ts";
+import type { RequestAudit } from "../audit/request-audit.ts";
+import type { ListQuery } from "../registry/list-objects.ts";
+import { checkFieldManager, managerOfUserAgent } from "./field-manager.ts";
+import type { RequestInfo, RequestUrl } from "./request-info.ts";
+import type { HandlerDependencies } from "./server-parts.ts";
 
 export interface ApiCall {
   readonly request: HttpRequest;

@@ -4,21 +4,21 @@ import { messageTypeOf } from "@sagong/api/codec";
 import type { ListMeta, Status } from "@sagong/api/gen/meta-v1";
 import { listKindOf } from "@sagong/api/kinds";
 import type { Schema } from "@sagong/api/schema";
-import { CachedObject } from "../storage/cached-object.js";
-import { fromStored } from "../storage/stored-form.js";
+import { CachedObject } from "../storage/cached-object.ts";
+import { fromStored } from "../storage/stored-form.ts";
 import {
   type AcceptedFormat,
   type MediaName,
   negotiate,
   negotiateObject,
   offeredTypes,
-} from "./content-negotiation.js";
-import { sendBodyParts } from "./http-exchange.js";
-import { JSON_MEDIA, PRETTY_JSON_MEDIA, YAML_MEDIA } from "./media/json-media.js";
-import type { Media, StreamMedia } from "./media/media.js";
-import { protobufMedia } from "./media/protobuf-media.js";
-import { type ResponseKind, ObjectEncoder } from "./object-encoder.js";
-import { type ApiCall, includeObjectOf, type ResourceCall } from "./resource-request.js";
+} from "./content-negotiation.ts";
+import { sendBodyParts } from "./http-exchange.ts";
+import { JSON_MEDIA, PRETTY_JSON_MEDIA, YAML_MEDIA } from "./media/json-media.ts";
+import type { Media, StreamMedia } from "./media/media.ts";
+import { protobufMedia } from "./media/protobuf-media.ts";
+import { type ResponseKind, ObjectEncoder } from "./object-encoder.ts";
+import { type ApiCall, includeObjectOf, type ResourceCall } from "./resource-request.ts";
 
 /** Throws `ApiError` NotAcceptable. */
 export function negotiateFormat(

@@ -3,12 +3,12 @@ import { MAX_CALL_BYTES } from "@sagong/api/limits";
 import { type Clock, hostAndPort, type Logger } from "@sagong/base";
 import type { ClusterPki, KeyPair } from "@sagong/client/pki";
 import { createHealthService, createServer, type VerifiedPeer } from "@sagong/rpc";
-import type { Turns } from "../limits/turns.js";
+import type { Turns } from "../limits/turns.ts";
 import {
   createObjectService,
   type ObjectServiceOptions,
-} from "../object-service/object-service.js";
-import type { StartApiServerOptions } from "./api-server-options.js";
+} from "../object-service/object-service.ts";
+import type { StartApiServerOptions } from "./api-server-options.ts";
 
 export interface RunningObjectService {
   readonly url: string;

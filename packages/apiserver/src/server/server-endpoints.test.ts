@@ -2,7 +2,7 @@ import { ENDPOINT_SLICES, ENDPOINTS } from "@sagong/api";
 import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { ServerEndpoints } from "./server-endpoints.js";
+import { ServerEndpoints } from "./server-endpoints.ts";
 
 const KUBERNETES = { namespace: "default", name: "kubernetes" };
 

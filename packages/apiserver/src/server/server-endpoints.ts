@@ -15,7 +15,7 @@ import { equalTrees } from "@sagong/api/codec";
 import type { Endpoints } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import type { ObjectClient } from "@sagong/client";
-import type { Storage } from "../storage/storage.js";
+import type { Storage } from "../storage/storage.ts";
 
 const PREFIX = "/masterleases/";
 /** Default of kube-apiserver's --master-endpoint-reconciler-ttl. The key is renewed every ten seconds. */

@@ -3,17 +3,17 @@ import type { Schema } from "@sagong/api/schema";
 import type { Clock, HealthMetrics, Logger, MetricsRegistry, Random } from "@sagong/base";
 import type { NodeClient } from "@sagong/client/agent";
 import type { ZPages } from "@sagong/client/controller";
-import type { AuditTrail } from "../audit/audit-trail.js";
-import type { AuthenticatorChain } from "../authentication/authenticator.js";
-import type { OpenIdOptions } from "../authentication/openid-documents.js";
-import type { ServerTokens } from "../authentication/server-tokens.js";
-import type { PriorityAndFairness } from "../fairness/priority-and-fairness.js";
-import type { HistoryReader } from "../history/past.js";
-import type { Registry } from "../registry/registry.js";
-import type { HealthCheck } from "./health.js";
-import type { KeySharing } from "./join-control-plane.js";
-import type { Aggregation } from "./parts/open-aggregation.js";
-import type { SharedDelay } from "./shared-delay.js";
+import type { AuditTrail } from "../audit/audit-trail.ts";
+import type { AuthenticatorChain } from "../authentication/authenticator.ts";
+import type { OpenIdOptions } from "../authentication/openid-documents.ts";
+import type { ServerTokens } from "../authentication/server-tokens.ts";
+import type { PriorityAndFairness } from "../fairness/priority-and-fairness.ts";
+import type { HistoryReader } from "../history/past.ts";
+import type { Registry } from "../registry/registry.ts";
+import type { HealthCheck } from "./health.ts";
+import type { KeySharing } from "./join-control-plane.ts";
+import type { Aggregation } from "./parts/open-aggregation.ts";
+import type { SharedDelay } from "./shared-delay.ts";
 
 export interface ApiServerDependencies {
   readonly registry: Registry;

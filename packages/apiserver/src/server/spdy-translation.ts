@@ -27,8 +27,8 @@ import {
 } from "@sagong/client/streaming";
 import type { HttpRequest } from "@sagong/rpc";
 import type { WebSocket } from "ws";
-import { joinConnections } from "./pipe-connections.js";
-import { isWebSocketRequest } from "./watch-websocket.js";
+import { joinConnections } from "./pipe-connections.ts";
+import { isWebSocketRequest } from "./watch-websocket.ts";
 
 export interface SpdyTranslation {
   /** Headers of the request to the kubelet. */

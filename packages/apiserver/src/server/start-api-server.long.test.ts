@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { expect, it } from "vitest";
-import { startApiServer } from "./start-api-server.js";
+import { startApiServer } from "./start-api-server.ts";
 
 it("a failed start leaves no connection open, even if the store does not respond", async () => {
   const dir = mkdtempSync(join(tmpdir(), "sagong-start-"));

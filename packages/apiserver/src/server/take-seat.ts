@@ -2,10 +2,10 @@
 import type { User } from "@sagong/api";
 import { isReview } from "@sagong/api/kinds";
 import type { HttpResponse } from "@sagong/rpc";
-import type { PriorityAndFairness } from "../fairness/priority-and-fairness.js";
-import type { Registry } from "../registry/registry.js";
-import type { RequestRoute } from "./request-route.js";
-import type { RequestSignal } from "./request-signal.js";
+import type { PriorityAndFairness } from "../fairness/priority-and-fairness.ts";
+import type { Registry } from "../registry/registry.ts";
+import type { RequestRoute } from "./request-route.ts";
+import type { RequestSignal } from "./request-signal.ts";
 
 export interface SeatContext {
   readonly method: string;

@@ -1,7 +1,7 @@
 /** Writers for the events of a watch. */
 import type { Clock } from "@sagong/base";
 import type { HttpResponse } from "@sagong/rpc";
-import type { Parts, StreamMedia } from "./media/media.js";
+import type { Parts, StreamMedia } from "./media/media.ts";
 
 /** Maximum size of a write that combines several ready events. */
 const MAX_WRITE_BYTES = 64 * 1024;

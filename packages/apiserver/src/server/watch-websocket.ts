@@ -6,9 +6,9 @@ import type { IncomingMessage } from "node:http";
 import type { Clock } from "@sagong/base";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import type { WebSocket, WebSocketServer } from "ws";
-import { protocolsWithoutToken } from "../authentication/bearer-tokens.js";
-import type { WatchEventWriter } from "./watch-event-writer.js";
-import type { Parts } from "./media/media.js";
+import { protocolsWithoutToken } from "../authentication/bearer-tokens.ts";
+import type { WatchEventWriter } from "./watch-event-writer.ts";
+import type { Parts } from "./media/media.ts";
 
 /** Maximum size of a client's message. Clients have nothing to send, so larger messages are an error. */
 const MAX_MESSAGE_BYTES = 1_024;

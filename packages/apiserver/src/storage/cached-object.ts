@@ -5,10 +5,10 @@
 import type { KubeObject } from "@sagong/api";
 import { readJson } from "@sagong/api/codec";
 import { decodeUtf8 } from "@sagong/base";
-import type { CachedEncoding, EncodingCache } from "./encoding-cache.js";
-import type { Field, ObjectPacker, PackedObject } from "./object-packer.js";
-import { readArenaValue } from "./slab-arena.js";
-import type { StorageEntry } from "./storage.js";
+import type { CachedEncoding, EncodingCache } from "./encoding-cache.ts";
+import type { Field, ObjectPacker, PackedObject } from "./object-packer.ts";
+import { readArenaValue } from "./slab-arena.ts";
+import type { StorageEntry } from "./storage.ts";
 
 export class CachedObject implements StorageEntry {
   readonly version: number;

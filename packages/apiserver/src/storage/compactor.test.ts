@@ -2,7 +2,7 @@ import { silentLogger, VirtualClock } from "@sagong/base";
 import { AlarmType, type StatusResponse } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import { Compactor, type CompactorDependencies } from "./compactor.js";
+import { Compactor, type CompactorDependencies } from "./compactor.ts";
 
 const INTERVAL_MS = 300_000;
 const MIB = 1024 * 1024;

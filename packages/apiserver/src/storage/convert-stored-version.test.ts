@@ -1,8 +1,8 @@
 import { encodeMessage, envelopeHeader } from "@sagong/api/codec";
 import { loadSchema } from "@sagong/api/load-schema";
 import { describe, expect, it } from "vitest";
-import { ObjectCodec } from "./object-codec.js";
-import { withRemovedTypes } from "./removed-types.js";
+import { ObjectCodec } from "./object-codec.ts";
+import { withRemovedTypes } from "./removed-types.ts";
 
 const schema = loadSchema();
 const metadata = { name: "a" };

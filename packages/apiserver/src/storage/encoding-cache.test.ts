@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { CachedObject } from "./cached-object.js";
-import { EncodingCache } from "./encoding-cache.js";
+import { CachedObject } from "./cached-object.ts";
+import { EncodingCache } from "./encoding-cache.ts";
 
 describe("EncodingCache", () => {
   it("caches an encoding on its second use, until newer encodings evict it", () => {

@@ -1,6 +1,6 @@
 /** The keys of a cache's objects by the value of one field, such as the node of a pod. */
-import type { CachedObject } from "./cached-object.js";
-import type { Field } from "./object-packer.js";
+import type { CachedObject } from "./cached-object.ts";
+import type { Field } from "./object-packer.ts";
 
 export class FieldIndex {
   readonly field: Field;

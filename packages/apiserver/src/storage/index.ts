@@ -1,11 +1,11 @@
 /** Objects in the store. */
-export type { EncryptionSettings } from "./encryption/reload-configuration.js";
-export { storedKindOf } from "./encryption/stored-kinds.js";
-export { objectKey, STORE_ROOT } from "./key-path.js";
-export { KUBERNETES_FORMS, type KubernetesFormat } from "./kubernetes-format.js";
-export { KvStorage } from "./kv-storage.js";
-export { MemoryStorage } from "./memory-storage.js";
-export { ObjectCodec } from "./object-codec.js";
+export type { EncryptionSettings } from "./encryption/reload-configuration.ts";
+export { storedKindOf } from "./encryption/stored-kinds.ts";
+export { objectKey, STORE_ROOT } from "./key-path.ts";
+export { KUBERNETES_FORMS, type KubernetesFormat } from "./kubernetes-format.ts";
+export { KvStorage } from "./kv-storage.ts";
+export { MemoryStorage } from "./memory-storage.ts";
+export { ObjectCodec } from "./object-codec.ts";
 export type {
   ListRequest,
   Storage,
@@ -16,5 +16,5 @@ export type {
   StorageEvent,
   StorageWatch,
   StoredList,
-} from "./storage.js";
-export { applyDefaults, toStored, withoutResourceVersion } from "./stored-form.js";
+} from "./storage.ts";
+export { applyDefaults, toStored, withoutResourceVersion } from "./stored-form.ts";

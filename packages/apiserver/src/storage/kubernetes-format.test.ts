@@ -1,6 +1,6 @@
 import { loadSchema } from "@sagong/api/load-schema";
 import { describe, expect, it } from "vitest";
-import { ObjectCodec } from "./object-codec.js";
+import { ObjectCodec } from "./object-codec.ts";
 
 const schema = loadSchema();
 const KEY = "/deployments/default/web";

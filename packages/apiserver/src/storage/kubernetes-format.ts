@@ -15,9 +15,9 @@ import {
 } from "@sagong/api/codec";
 import type { Schema } from "@sagong/api/schema";
 import { normalizeZeroValues } from "@sagong/api/types";
-import { toStorageVersion, decodingVersionOf } from "./convert-stored-version.js";
-import { storedKindOf } from "./encryption/stored-kinds.js";
-import { withRemovedTypes } from "./removed-types.js";
+import { toStorageVersion, decodingVersionOf } from "./convert-stored-version.ts";
+import { storedKindOf } from "./encryption/stored-kinds.ts";
+import { withRemovedTypes } from "./removed-types.ts";
 
 const OPEN_BRACE = 0x7b;
 const PROTOBUF = Buffer.from("k8s\0");

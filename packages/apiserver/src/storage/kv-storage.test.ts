@@ -2,8 +2,8 @@ import { VirtualClock } from "@sagong/base";
 import type { EtcdClient } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { expect, it } from "vitest";
-import { KvStorage } from "./kv-storage.js";
-import { WriteBatcher } from "./write-batcher.js";
+import { KvStorage } from "./kv-storage.ts";
+import { WriteBatcher } from "./write-batcher.ts";
 
 it.each([
   ["No connection established. Last error: connect ECONNREFUSED", { retryAfterSeconds: 1 }],

@@ -23,10 +23,10 @@ import {
   type WatchBatch,
 } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
-import { keyBelowRoot, STORE_ROOT } from "./key-path.js";
-import type { LeaseManager } from "./lease-manager.js";
-import { ObjectCodec } from "./object-codec.js";
-import { SingleFlight } from "./single-flight.js";
+import { keyBelowRoot, STORE_ROOT } from "./key-path.ts";
+import type { LeaseManager } from "./lease-manager.ts";
+import { ObjectCodec } from "./object-codec.ts";
+import { SingleFlight } from "./single-flight.ts";
 import type {
   ListRequest,
   Storage,
@@ -39,10 +39,10 @@ import type {
   StoredItem,
   StoredList,
   WriteNote,
-} from "./storage.js";
-import { TransactionBatcher } from "./transaction-batcher.js";
-import type { WriteBatcher } from "./write-batcher.js";
-import { UnreadableObjectError } from "./unreadable-object-error.js";
+} from "./storage.ts";
+import { TransactionBatcher } from "./transaction-batcher.ts";
+import type { WriteBatcher } from "./write-batcher.ts";
+import { UnreadableObjectError } from "./unreadable-object-error.ts";
 
 /** Number of keys per read if there is no limit, so that memory usage is bounded. */
 const PAGE_KEYS = 10_000;

@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { LeaseManager } from "./lease-manager.js";
+import { LeaseManager } from "./lease-manager.ts";
 
 describe("LeaseManager", () => {
   it("get() shares one lease per minute, with a TTL that is long enough for every caller", async () => {

@@ -1,5 +1,5 @@
 import { storageSuite } from "@sagong/fixtures/storage-suite";
-import { MemoryStorage } from "./memory-storage.js";
+import { MemoryStorage } from "./memory-storage.ts";
 
 storageSuite("MemoryStorage", async () => {
   const storage = new MemoryStorage();

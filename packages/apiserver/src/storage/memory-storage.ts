@@ -1,7 +1,7 @@
 /** An in-memory `Storage` for cluster simulations and tests. Behaves like the real one. */
 import { ApiError, expiredError, type KubeObject } from "@sagong/api";
 import { copyTree } from "@sagong/api/codec";
-import { SortedKeys } from "./sorted-keys.js";
+import { SortedKeys } from "./sorted-keys.ts";
 import type {
   ListRequest,
   Storage,
@@ -11,7 +11,7 @@ import type {
   StorageEvent,
   StorageWatch,
   StoredList,
-} from "./storage.js";
+} from "./storage.ts";
 
 /**
  * A watcher of a prefix. If it has requested progress, it is also notified of changes outside the

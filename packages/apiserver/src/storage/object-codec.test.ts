@@ -2,8 +2,8 @@ import type { KubeObject } from "@sagong/api";
 import { encodeMessage, envelopeHeader } from "@sagong/api/codec";
 import { loadSchema } from "@sagong/api/load-schema";
 import { describe, expect, it } from "vitest";
-import { KUBERNETES_FORMS } from "./kubernetes-format.js";
-import { ObjectCodec } from "./object-codec.js";
+import { KUBERNETES_FORMS } from "./kubernetes-format.ts";
+import { ObjectCodec } from "./object-codec.ts";
 
 const KEY = "pods/default/a";
 

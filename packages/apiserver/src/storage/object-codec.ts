@@ -6,16 +6,16 @@
 import { ApiError, type KubeObject } from "@sagong/api";
 import type { Schema } from "@sagong/api/schema";
 import { Packr, RESERVE_START_SPACE } from "msgpackr";
-import { type Encryption, isEncrypted } from "./encryption/encryption.js";
-import { STORE_ROOT } from "./key-path.js";
+import { type Encryption, isEncrypted } from "./encryption/encryption.ts";
+import { STORE_ROOT } from "./key-path.ts";
 import {
   fromKubernetesBytes,
   toKubernetesBytes,
   type KubernetesFormat,
-} from "./kubernetes-format.js";
-import { OwnWriteCache } from "./own-write-cache.js";
-import { packValue } from "./pack-value.js";
-import { StoredManagedFields, type StoredManager } from "./stored-managed-fields.js";
+} from "./kubernetes-format.ts";
+import { OwnWriteCache } from "./own-write-cache.ts";
+import { packValue } from "./pack-value.ts";
+import { StoredManagedFields, type StoredManager } from "./stored-managed-fields.ts";
 
 /** Neither JSON text nor Kubernetes' protobuf begins with these bytes. */
 const MARK = Buffer.from([0x00, 0x73, 0x67, 0x01]);

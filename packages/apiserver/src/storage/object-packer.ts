@@ -7,7 +7,7 @@ import type { KubeObject } from "@sagong/api";
 import { escapeHtmlCharacters, SharedParts, writeJson } from "@sagong/api/codec";
 import { NAME_FIELD, NAMESPACE_FIELD, type SelectableField } from "@sagong/api/selectors";
 import { HighChurnMap } from "@sagong/base";
-import { type ArenaValue, SlabArena } from "./slab-arena.js";
+import { type ArenaValue, SlabArena } from "./slab-arena.ts";
 
 export type Field = SelectableField<KubeObject>;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { OwnWriteCache } from "./own-write-cache.js";
+import { OwnWriteCache } from "./own-write-cache.ts";
 
 const object = { metadata: { name: "web" } };
 const bytesOf = (length: number): Uint8Array => new Uint8Array(length).fill(7);

@@ -1,6 +1,6 @@
 import { Packr } from "msgpackr";
 import { expect, it } from "vitest";
-import { packValue } from "./pack-value.js";
+import { packValue } from "./pack-value.ts";
 
 it("packValue() keeps no large buffer after a large value", () => {
   const packr = new Packr({ useRecords: false });

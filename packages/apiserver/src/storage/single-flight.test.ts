@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { SingleFlight } from "./single-flight.js";
+import { SingleFlight } from "./single-flight.ts";
 
 describe("SingleFlight", () => {
   it("gives each caller a result from a call that started after its request", async () => {

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { type ArenaValue, readArenaValue, SlabArena } from "./slab-arena.js";
+import { type ArenaValue, readArenaValue, SlabArena } from "./slab-arena.ts";
 
 function noise(seed: number, outputLength: number): Buffer {
   return createHash("shake128", { outputLength }).update(String(seed)).digest();

@@ -5,7 +5,7 @@
  *    Slabs are never reused. The garbage collector frees a slab with its last value.
  * S2 A full slab that is less than half in use is sparse. `compact` moves its values to the open slab.
  */
-import { readFromSlab, SLAB_BYTES, SlabWriter, worstCaseBytes } from "./slab.js";
+import { readFromSlab, SLAB_BYTES, SlabWriter, worstCaseBytes } from "./slab.ts";
 
 /** The place of a value. Only the arena changes it. */
 export interface ArenaValue {

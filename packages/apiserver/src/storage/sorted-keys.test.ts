@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { SortedKeys } from "./sorted-keys.js";
+import { SortedKeys } from "./sorted-keys.ts";
 
 describe("SortedKeys", () => {
   it("range() matches a sorted set after any inserts and deletes", async () => {

@@ -13,8 +13,8 @@ import type {
   StorageEntry,
   StoredItem,
   StoredList,
-} from "./storage.js";
-import { StorageWrapper } from "./storage-wrapper.js";
+} from "./storage.ts";
+import { StorageWrapper } from "./storage-wrapper.ts";
 
 export class StorageView extends StorageWrapper {
   readonly #read: (object: KubeObject) => KubeObject;

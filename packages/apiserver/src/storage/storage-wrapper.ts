@@ -1,4 +1,4 @@
-import type { Storage, StorageBatch, StorageWatch } from "./storage.js";
+import type { Storage, StorageBatch, StorageWatch } from "./storage.ts";
 
 /**
  * Base class for a storage that wraps another one and converts its objects. All other calls are

@@ -1,7 +1,7 @@
 import { AlarmType, type EtcdClient } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { expect, it } from "vitest";
-import { findSilentMembers, findWriteRefusal } from "./store-problem.js";
+import { findSilentMembers, findWriteRefusal } from "./store-problem.ts";
 
 it("findWriteRefusal() reports alarms that block writes", async () => {
   const problemWith = (...types: readonly number[]) =>

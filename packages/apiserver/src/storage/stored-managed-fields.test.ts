@@ -1,6 +1,6 @@
 import type { ManagedFieldsEntry } from "@sagong/api/gen/meta-v1";
 import { expect, it } from "vitest";
-import { StoredManagedFields } from "./stored-managed-fields.js";
+import { StoredManagedFields } from "./stored-managed-fields.ts";
 
 const entryOf = (fields: number, name = "field"): ManagedFieldsEntry => ({
   manager: "kubelet",

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type BatchableTransaction, TransactionBatcher } from "./transaction-batcher.js";
+import { type BatchableTransaction, TransactionBatcher } from "./transaction-batcher.ts";
 
 const SPACE = { key: "/namespaces/default", expected: 7 };
 

@@ -3,7 +3,7 @@
  * costs the store little more than a single transaction. If its conditions are not met, each
  * original transaction is sent separately and gets its own result.
  */
-import type { StorageCondition } from "./storage.js";
+import type { StorageCondition } from "./storage.ts";
 
 export interface BatchableTransaction<Operation> {
   /** Only transactions with the same value here are combined. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { MemoryStorage } from "./memory-storage.js";
-import { PENDING_VERSION, TransactionStorage } from "./transaction-storage.js";
+import { MemoryStorage } from "./memory-storage.ts";
+import { PENDING_VERSION, TransactionStorage } from "./transaction-storage.ts";
 
 const object = (name: string) => ({ metadata: { name } });
 

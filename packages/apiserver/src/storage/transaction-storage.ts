@@ -16,7 +16,7 @@ import type {
   StoredItem,
   StoredList,
   WriteNote,
-} from "./storage.js";
+} from "./storage.ts";
 
 /** Later than every version of the store. */
 export const PENDING_VERSION: number = Number.MAX_SAFE_INTEGER;

@@ -1,6 +1,6 @@
 import { ApiError } from "@sagong/api";
 import { errorText } from "@sagong/base";
-import { STORE_ROOT } from "./key-path.js";
+import { STORE_ROOT } from "./key-path.ts";
 
 /** A stored value cannot be decrypted or decoded. */
 export class UnreadableObjectError extends ApiError {

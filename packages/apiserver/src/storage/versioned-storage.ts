@@ -11,8 +11,8 @@ import type {
   StorageWatch,
   StorageEntry,
   StoredList,
-} from "./storage.js";
-import { StorageWrapper } from "./storage-wrapper.js";
+} from "./storage.ts";
+import { StorageWrapper } from "./storage-wrapper.ts";
 
 export class VersionedStorage extends StorageWrapper {
   readonly #prefix: string;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { CachedObject } from "./cached-object.js";
-import type { Field } from "./object-packer.js";
-import { WatchBroadcaster } from "./watch-broadcaster.js";
-import { WatchStoppedError } from "./watcher-group.js";
+import { CachedObject } from "./cached-object.ts";
+import type { Field } from "./object-packer.ts";
+import { WatchBroadcaster } from "./watch-broadcaster.ts";
+import { WatchStoppedError } from "./watcher-group.ts";
 
 function makeBroadcaster() {
   let version = 0;

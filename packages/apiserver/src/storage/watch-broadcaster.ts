@@ -7,9 +7,9 @@
  *    is stopped. Changes of one transaction have the same version. A client that continues from it may
  *    have seen only some of them, so it gets all of them again.
  */
-import type { Field } from "./object-packer.js";
-import { type CacheChange, WatchWindow } from "./watch-window.js";
-import { type ChangeWatcher, WatcherGroup } from "./watcher-group.js";
+import type { Field } from "./object-packer.ts";
+import { type CacheChange, WatchWindow } from "./watch-window.ts";
+import { type ChangeWatcher, WatcherGroup } from "./watcher-group.ts";
 
 /** Changes that a watcher has taken, and the version of the resource at that time. */
 export interface ChangeBatch {

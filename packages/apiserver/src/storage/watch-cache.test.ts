@@ -2,11 +2,11 @@ import { expiredError, type KubeObject } from "@sagong/api";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import * as fc from "fast-check";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { MemoryStorage } from "./memory-storage.js";
-import type { ListRequest, Storage, StorageEntry, StorageWatch, StoredList } from "./storage.js";
-import { WatchStoppedError } from "./watcher-group.js";
-import { EncodingCache } from "./encoding-cache.js";
-import { type CacheRange, type CacheWatch, WatchCache } from "./watch-cache.js";
+import { MemoryStorage } from "./memory-storage.ts";
+import type { ListRequest, Storage, StorageEntry, StorageWatch, StoredList } from "./storage.ts";
+import { WatchStoppedError } from "./watcher-group.ts";
+import { EncodingCache } from "./encoding-cache.ts";
+import { type CacheRange, type CacheWatch, WatchCache } from "./watch-cache.ts";
 
 const PREFIX = "/things/";
 

@@ -8,16 +8,16 @@
 import { setMaxListeners } from "node:events";
 import { ApiError, expiredError, isApiError, type KubeObject, versionTooLarge } from "@sagong/api";
 import { type Clock, errorText, type Logger, sleep, type Timer } from "@sagong/base";
-import { CachedObject } from "./cached-object.js";
-import { EncodingCache } from "./encoding-cache.js";
-import { FieldIndex } from "./field-index.js";
-import { ObjectPacker, type PackingOptions } from "./object-packer.js";
-import { SingleFlight } from "./single-flight.js";
-import { SortedKeys } from "./sorted-keys.js";
-import type { Storage, StorageEntry, StorageWatch } from "./storage.js";
-import { type ChangeBatch, WatchBroadcaster, type WatchedValue } from "./watch-broadcaster.js";
-import type { CacheChange } from "./watch-window.js";
-import { type ChangeWatcher, WatchStoppedError } from "./watcher-group.js";
+import { CachedObject } from "./cached-object.ts";
+import { EncodingCache } from "./encoding-cache.ts";
+import { FieldIndex } from "./field-index.ts";
+import { ObjectPacker, type PackingOptions } from "./object-packer.ts";
+import { SingleFlight } from "./single-flight.ts";
+import { SortedKeys } from "./sorted-keys.ts";
+import type { Storage, StorageEntry, StorageWatch } from "./storage.ts";
+import { type ChangeBatch, WatchBroadcaster, type WatchedValue } from "./watch-broadcaster.ts";
+import type { CacheChange } from "./watch-window.ts";
+import { type ChangeWatcher, WatchStoppedError } from "./watcher-group.ts";
 
 export interface CacheWatch {
   /** Objects at the start of the watch, if requested. The reader removes them, which frees them. */

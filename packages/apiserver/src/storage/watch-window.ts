@@ -4,7 +4,7 @@
  * Pure.
  */
 import { expiredError } from "@sagong/api";
-import type { CachedObject } from "./cached-object.js";
+import type { CachedObject } from "./cached-object.ts";
 
 /**
  * A change, including the object's previous state. Selectors need that state to detect objects that

@@ -7,7 +7,7 @@
  * F2 The open batch is always the last one in each watcher's queue, and no watcher waits while there
  *    is one.
  */
-import { bytesOf, type CacheChange } from "./watch-window.js";
+import { bytesOf, type CacheChange } from "./watch-window.ts";
 
 export interface ChangeWatcher {
   readonly group: WatcherGroup;

@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { WriteBatcher } from "./write-batcher.js";
+import { WriteBatcher } from "./write-batcher.ts";
 
 /** Creates writes that finish when the test decides, and records when each write was sent. */
 function setUpBatcher(busyPauseMs = 5) {

@@ -1,6 +1,6 @@
 import { serverNameOptions } from "@sagong/base/real";
 import type { Kubeconfig } from "@sagong/client/rest";
-import { type HttpsResponse, sendHttpsRequest } from "./https-request.js";
+import { type HttpsResponse, sendHttpsRequest } from "./https-request.ts";
 
 /**
  * Sends JSON to a webhook, using the webhook's kubeconfig. `server.server` is the complete URL.

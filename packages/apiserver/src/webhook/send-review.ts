@@ -1,7 +1,7 @@
 /** Sends a review to an external server that authenticates tokens or authorizes requests. */
 import { type Clock, delay, hasCode, limitJsonDepth } from "@sagong/base";
 import type { Kubeconfig } from "@sagong/client/rest";
-import { postToWebhook } from "./post-to-webhook.js";
+import { postToWebhook } from "./post-to-webhook.ts";
 
 /** kube-apiserver's backoff: 0.5 s, multiplied by 1.5 for each further attempt. */
 const ATTEMPTS = 5;

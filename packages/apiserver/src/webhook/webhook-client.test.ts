@@ -3,8 +3,8 @@ import { createServer, connect } from "node:net";
 import { realClock } from "@sagong/base/real";
 import { type WebhookServer, webhookServer } from "@sagong/fixtures/webhook-server";
 import { afterEach, describe, expect, it } from "vitest";
-import type { ServicePort } from "./service-agent.js";
-import { WebhookClient } from "./webhook-client.js";
+import type { ServicePort } from "./service-agent.ts";
+import { WebhookClient } from "./webhook-client.ts";
 
 const closers: (() => unknown)[] = [];
 afterEach(async () => {

@@ -15,7 +15,7 @@ import type {
 } from "@sagong/api/gen/admissionregistration-v1";
 import { type Clock, errorText, hasCode, limitJsonDepth } from "@sagong/base";
 import { OutgoingAgent, readStream } from "@sagong/base/real";
-import { type ConnectToService, ServiceAgent } from "./service-agent.js";
+import { type ConnectToService, ServiceAgent } from "./service-agent.ts";
 
 export interface WebhookClientDependencies {
   readonly clock: Clock;

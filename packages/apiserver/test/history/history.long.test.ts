@@ -10,12 +10,12 @@ import { realClock } from "@sagong/base/real";
 import type { EtcdClient } from "@sagong/kv/client";
 import * as fc from "fast-check";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
-import { readChangesInRange } from "../../src/history/follow-changes.js";
-import { History } from "../../src/history/history.js";
-import { formatTimeToSeconds } from "../../src/history/moment.js";
-import { KvStorage } from "../../src/storage/kv-storage.js";
-import { hasEtcd, startEtcd } from "../storage/etcd-process.js";
-import { openOneMemberStore } from "../storage/one-member-store.js";
+import { readChangesInRange } from "../../src/history/follow-changes.ts";
+import { History } from "../../src/history/history.ts";
+import { formatTimeToSeconds } from "../../src/history/moment.ts";
+import { KvStorage } from "../../src/storage/kv-storage.ts";
+import { hasEtcd, startEtcd } from "../storage/etcd-process.ts";
+import { openOneMemberStore } from "../storage/one-member-store.ts";
 
 interface Fixture {
   readonly client: EtcdClient;

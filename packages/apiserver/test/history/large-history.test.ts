@@ -3,9 +3,9 @@ import { CONFIG_MAPS as RESOURCE } from "@sagong/api";
 import { MAX_ANSWER_BYTES } from "@sagong/api/limits";
 import { type ApiCalls, historyOf } from "@sagong/client/objects";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { type Answer, at, type SentRequest } from "../fixture.js";
-import { CONFIG_MAPS, configMap } from "../objects.js";
-import { ControlPlane } from "../rebuild/control-plane.js";
+import { type Answer, at, type SentRequest } from "../fixture.ts";
+import { CONFIG_MAPS, configMap } from "../objects.ts";
+import { ControlPlane } from "../rebuild/control-plane.ts";
 
 const VERSIONS = 9;
 const HISTORY = `/sagong/history${CONFIG_MAPS}/large`;

@@ -1,7 +1,7 @@
 /** Past values of Secrets, for users who may read and write the present ones. */
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import type { Answer } from "../fixture.js";
-import { ControlPlane } from "../rebuild/control-plane.js";
+import type { Answer } from "../fixture.ts";
+import { ControlPlane } from "../rebuild/control-plane.ts";
 
 const SECRETS = "/api/v1/namespaces/shop/secrets";
 const RBAC = "/apis/rbac.authorization.k8s.io/v1/namespaces/shop";

@@ -1,9 +1,9 @@
 /** The list of recent changes, from the store and from the recorded history. */
 import { type ApiCalls, readRecentChanges, type RecentChangesQuery } from "@sagong/client/objects";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { Answer, SentRequest } from "../fixture.js";
-import { configMap, pod } from "../objects.js";
-import { ControlPlane } from "../rebuild/control-plane.js";
+import type { Answer, SentRequest } from "../fixture.ts";
+import { configMap, pod } from "../objects.ts";
+import { ControlPlane } from "../rebuild/control-plane.ts";
 
 const SHOP = "/api/v1/namespaces/shop";
 const CONTROLLER = "system:serviceaccount:kube-system:replicaset-controller";

@@ -3,8 +3,8 @@
  * reads at a revision or a time.
  */
 import { expect } from "vitest";
-import { formatTimeToSeconds } from "../../src/history/moment.js";
-import { at, type Tree } from "../fixture.js";
+import { formatTimeToSeconds } from "../../src/history/moment.ts";
+import { at, type Tree } from "../fixture.ts";
 import {
   expectGet,
   expectList,
@@ -13,9 +13,9 @@ import {
   pickKey,
   pickRevision,
   type ResourceView,
-} from "./check-present.js";
-import { collectionPath, objectPath, pick, targetOf } from "./resources.js";
-import { type Change, historyStart, oldestReadable, stateAt } from "./timeline.js";
+} from "./check-present.ts";
+import { collectionPath, objectPath, pick, targetOf } from "./resources.ts";
+import { type Change, historyStart, oldestReadable, stateAt } from "./timeline.ts";
 
 export async function checkPast(view: ResourceView): Promise<void> {
   await checkRevision(view, pickRevision(view));

@@ -1,12 +1,12 @@
 /** Compares lists, gets and watches, which the watch cache serves, with the timeline. */
 import { randomBelow } from "@sagong/base";
 import { expect } from "vitest";
-import { type Answer, at, textAt, type Tree } from "../fixture.js";
-import type { TestServer } from "./control-plane.js";
-import { collectionPath, objectPath, pick, storeKey, targetOf } from "./resources.js";
-import type { TestResource } from "./resources.js";
-import type { TestRun } from "./run.js";
-import { type State, stateAt, type Timeline, type ObjectVersion } from "./timeline.js";
+import { type Answer, at, textAt, type Tree } from "../fixture.ts";
+import type { TestServer } from "./control-plane.ts";
+import { collectionPath, objectPath, pick, storeKey, targetOf } from "./resources.ts";
+import type { TestResource } from "./resources.ts";
+import type { TestRun } from "./run.ts";
+import { type State, stateAt, type Timeline, type ObjectVersion } from "./timeline.ts";
 
 /** One resource, as one server serves it. */
 export interface ResourceView extends TestRun {

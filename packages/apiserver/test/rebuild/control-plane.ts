@@ -13,18 +13,18 @@ import { type KeyPair, openPki } from "@sagong/client/pki";
 import { type RunningStore, startStore } from "@sagong/kv";
 import { restoreMember, saveSnapshot, SnapshotContents, SnapshotFile } from "@sagong/kv/backup";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
-import { CustomResources } from "../../src/custom-resources/custom-resources.js";
-import type { History } from "../../src/history/history.js";
-import { TimeSliceScheduler } from "../../src/limits/turns.js";
-import { InProcessClient } from "../../src/registry/in-process-client.js";
-import { ApiServer } from "../../src/server/api-server.js";
-import { Closers } from "../../src/server/parts/closers.js";
-import { openRegistry } from "../../src/server/parts/open-registry.js";
-import { openStorage } from "../../src/server/parts/open-storage.js";
-import { serverNetwork } from "../../src/server/parts/server-network.js";
-import { Transport } from "../fixture.js";
-import { oneMemberConfig } from "../storage/one-member-store.js";
-import { StoreLink } from "./store-link.js";
+import { CustomResources } from "../../src/custom-resources/custom-resources.ts";
+import type { History } from "../../src/history/history.ts";
+import { TimeSliceScheduler } from "../../src/limits/turns.ts";
+import { InProcessClient } from "../../src/registry/in-process-client.ts";
+import { ApiServer } from "../../src/server/api-server.ts";
+import { Closers } from "../../src/server/parts/closers.ts";
+import { openRegistry } from "../../src/server/parts/open-registry.ts";
+import { openStorage } from "../../src/server/parts/open-storage.ts";
+import { serverNetwork } from "../../src/server/parts/server-network.ts";
+import { Transport } from "../fixture.ts";
+import { oneMemberConfig } from "../storage/one-member-store.ts";
+import { StoreLink } from "./store-link.ts";
 
 export interface TestServer {
   /** Unique among all servers of a run, even across restarts. */

@@ -1,12 +1,12 @@
 /** Steps after which an API server or the store has to rebuild its state, and their effects on the timeline. */
 import { randomBelow } from "@sagong/base";
 import { expect, vi } from "vitest";
-import { readState as readRecordState } from "../../src/history/record-state.js";
-import { HISTORY_MS, type TestServer } from "./control-plane.js";
-import { collectionPath, pick, WIDGETS } from "./resources.js";
-import type { TestRun, Step } from "./run.js";
-import { currentRevision, hasGap, readChanges, readState, stateAt } from "./timeline.js";
-import { writeObject, writeToStore } from "./write-steps.js";
+import { readState as readRecordState } from "../../src/history/record-state.ts";
+import { HISTORY_MS, type TestServer } from "./control-plane.ts";
+import { collectionPath, pick, WIDGETS } from "./resources.ts";
+import type { TestRun, Step } from "./run.ts";
+import { currentRevision, hasGap, readChanges, readState, stateAt } from "./timeline.ts";
+import { writeObject, writeToStore } from "./write-steps.ts";
 
 const BUMP_REVISION = 1_000;
 const POLL = { interval: 5, timeout: 20_000 };

@@ -8,14 +8,14 @@
 import { errorText, seededRandom } from "@sagong/base";
 import { schemalessDefinition } from "@sagong/fixtures/custom-resources";
 import { expect, it, vi } from "vitest";
-import { checkPast } from "./check-past.js";
-import { checkPresent } from "./check-present.js";
-import { ControlPlane } from "./control-plane.js";
-import * as rebuilds from "./rebuild-steps.js";
-import { CHECKED, NAMESPACE_NAMES, NAMESPACES, pick } from "./resources.js";
-import type { TestRun, Step } from "./run.js";
-import { emptyTimeline, readChanges } from "./timeline.js";
-import * as writes from "./write-steps.js";
+import { checkPast } from "./check-past.ts";
+import { checkPresent } from "./check-present.ts";
+import { ControlPlane } from "./control-plane.ts";
+import * as rebuilds from "./rebuild-steps.ts";
+import { CHECKED, NAMESPACE_NAMES, NAMESPACES, pick } from "./resources.ts";
+import type { TestRun, Step } from "./run.ts";
+import { emptyTimeline, readChanges } from "./timeline.ts";
+import * as writes from "./write-steps.ts";
 
 const STEPS_PER_SEED = 60;
 const SEED_LIMIT_MS = 120_000;

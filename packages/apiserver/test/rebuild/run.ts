@@ -1,7 +1,7 @@
 /** The state of one seeded run, which its steps and checks share. */
 import type { Random } from "@sagong/base";
-import type { ControlPlane, TestServer } from "./control-plane.js";
-import type { Timeline } from "./timeline.js";
+import type { ControlPlane, TestServer } from "./control-plane.ts";
+import type { Timeline } from "./timeline.ts";
 
 export interface TestRun {
   readonly random: Random;

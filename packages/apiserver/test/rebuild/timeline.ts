@@ -5,8 +5,8 @@
 import type { KubeObject } from "@sagong/api";
 import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import type { EtcdClient } from "@sagong/kv/client";
-import { ObjectCodec } from "../../src/storage/object-codec.js";
-import { CHECKED } from "./resources.js";
+import { ObjectCodec } from "../../src/storage/object-codec.ts";
+import { CHECKED } from "./resources.ts";
 
 export interface ObjectVersion {
   readonly revision: number;

@@ -1,9 +1,9 @@
 /** Generated writes: requests to an API server, and writes to the store that bypass the servers. */
 import { encodeUtf8, prefixEnd, type Random, randomBelow } from "@sagong/base";
 import { DeleteRangeRequest, PutRequest, type RequestOp } from "@sagong/kv/client";
-import { at, type Tree } from "../fixture.js";
-import { expectObject } from "./check-present.js";
-import { type TestServer, USERS } from "./control-plane.js";
+import { at, type Tree } from "../fixture.ts";
+import { expectObject } from "./check-present.ts";
+import { type TestServer, USERS } from "./control-plane.ts";
 import {
   collectionPath,
   CONFIG_MAPS,
@@ -16,9 +16,9 @@ import {
   pickTarget,
   storeKey,
   type Target,
-} from "./resources.js";
-import type { TestRun, Step } from "./run.js";
-import { readChanges } from "./timeline.js";
+} from "./resources.ts";
+import type { TestRun, Step } from "./run.ts";
+import { readChanges } from "./timeline.ts";
 
 interface Write {
   readonly method: string;

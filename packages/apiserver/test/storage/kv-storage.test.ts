@@ -2,8 +2,8 @@ import { realClock } from "@sagong/base/real";
 import { storageSuite } from "@sagong/fixtures/storage-suite";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { KvStorage } from "../../src/storage/kv-storage.js";
-import { type OneMemberStore, openOneMemberStore } from "./one-member-store.js";
+import { KvStorage } from "../../src/storage/kv-storage.ts";
+import { type OneMemberStore, openOneMemberStore } from "./one-member-store.ts";
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 

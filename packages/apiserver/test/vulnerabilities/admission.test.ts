@@ -1,9 +1,9 @@
 /** Past vulnerabilities of Kubernetes in the validation of writes. docs/reference/store/control-plane-security.md lists them. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Answer, openServer, type ServerFixture, textAt } from "../fixture.js";
-import { CONFIG_MAPS, configMap, PODS } from "../objects.js";
-import { grant } from "./grant.js";
-import { makeObject } from "./make-object.js";
+import { type Answer, openServer, type ServerFixture, textAt } from "../fixture.ts";
+import { CONFIG_MAPS, configMap, PODS } from "../objects.ts";
+import { grant } from "./grant.ts";
+import { makeObject } from "./make-object.ts";
 
 const CORE = "/api/v1/namespaces/default";
 const POLICIES = "/apis/admissionregistration.k8s.io/v1";

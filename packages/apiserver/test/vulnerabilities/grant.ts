@@ -1,5 +1,5 @@
-import { type ServerFixture, textAt } from "../fixture.js";
-import { makeObject } from "./make-object.js";
+import { type ServerFixture, textAt } from "../fixture.ts";
+import { makeObject } from "./make-object.ts";
 
 const RBAC = "/apis/rbac.authorization.k8s.io/v1";
 const GROUP = "rbac.authorization.k8s.io";

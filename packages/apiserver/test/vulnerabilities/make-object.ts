@@ -1,4 +1,4 @@
-import type { ServerFixture, Tree } from "../fixture.js";
+import type { ServerFixture, Tree } from "../fixture.ts";
 
 /** Creates an object as an administrator. Rejects with the server's response if it does not create one. */
 export async function makeObject(server: ServerFixture, path: string, body: object): Promise<Tree> {

@@ -3,10 +3,10 @@ import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
 import { realClock } from "@sagong/base/real";
 import { schemalessDefinition, serveCustomResources } from "@sagong/fixtures/custom-resources";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { type Answer, openServer, type ServerFixture } from "../fixture.js";
-import { CONFIG_MAPS, configMap } from "../objects.js";
-import { grant } from "./grant.js";
-import { makeObject } from "./make-object.js";
+import { type Answer, openServer, type ServerFixture } from "../fixture.ts";
+import { CONFIG_MAPS, configMap } from "../objects.ts";
+import { grant } from "./grant.ts";
+import { makeObject } from "./make-object.ts";
 
 const GROUP = "/apis/example.com/v1";
 const CLUSTER_WIDE = "gardens";

@@ -12,10 +12,10 @@ import { join } from "node:path";
 import { connect } from "node:tls";
 import { openPki } from "@sagong/client/pki";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { at, openServer, type ServerFixture, textAt } from "../fixture.js";
-import { PODS, pod } from "../objects.js";
-import { grant } from "./grant.js";
-import { makeObject } from "./make-object.js";
+import { at, openServer, type ServerFixture, textAt } from "../fixture.ts";
+import { PODS, pod } from "../objects.ts";
+import { grant } from "./grant.ts";
+import { makeObject } from "./make-object.ts";
 
 const NODE = "/api/v1/nodes/node-1";
 const SECRETS = "/api/v1/namespaces/default/secrets";

@@ -1,6 +1,6 @@
 import type { Workload } from "@sagong/compose";
 import { describe, expect, it } from "vitest";
-import { planAnonymousVolumes } from "./anonymous-volumes.js";
+import { planAnonymousVolumes } from "./anonymous-volumes.ts";
 
 const place = { dataDir: "/data", namespace: "shop" };
 const scratch = (path: string, emptyDir: object) => ({

@@ -5,8 +5,8 @@
 import { join } from "node:path";
 import { isHostImage } from "@sagong/api/extensions";
 import type { Workload } from "@sagong/compose";
-import { VOLUMES } from "../project/load-project.js";
-import type { ProjectLocation } from "./projects/project-process.js";
+import { VOLUMES } from "../project/load-project.ts";
+import type { ProjectLocation } from "./projects/project-process.ts";
 
 export interface AnonymousVolumes {
   /** Undefined if the service has no such volumes, or if they end with its containers. */

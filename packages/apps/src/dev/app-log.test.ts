@@ -1,6 +1,6 @@
 import { escapedOutput } from "@sagong/base/terminal";
 import { expect, it } from "vitest";
-import { AppLog } from "./app-log.js";
+import { AppLog } from "./app-log.ts";
 
 it("AppLog colours lines by service in a terminal, unless NO_COLOR is set", () => {
   const printed = (isTerminal: boolean, env: Readonly<Record<string, string>>): string => {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { pruneProjectObjects } from "./apply-app.js";
+import { pruneProjectObjects } from "./apply-app.ts";
 
 it("pruneProjectObjects() deletes the project's pods, but not their metrics", async () => {
   const resource = (group: string, verbs: readonly string[]) => ({

@@ -21,12 +21,12 @@ import {
   manifestTarget,
 } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
-import { applyPlan, type PlanWriter } from "../project/apply-plan.js";
-import { findPlanLosses } from "../project/find-plan-losses.js";
-import { objectName } from "../project/object-kinds.js";
-import { handOverVolumes } from "../project/handover/hand-over-volumes.js";
-import { deletionOf, planProject, type PlanStep } from "../project/plan-project.js";
-import { templateOf, withTemplateAnnotations } from "../project/pod-template.js";
+import { applyPlan, type PlanWriter } from "../project/apply-plan.ts";
+import { findPlanLosses } from "../project/find-plan-losses.ts";
+import { objectName } from "../project/object-kinds.ts";
+import { handOverVolumes } from "../project/handover/hand-over-volumes.ts";
+import { deletionOf, planProject, type PlanStep } from "../project/plan-project.ts";
+import { templateOf, withTemplateAnnotations } from "../project/pod-template.ts";
 import {
   type App,
   appOf,
@@ -34,7 +34,7 @@ import {
   SERVICE,
   TIMEOUT_MS,
   WORKLOADS,
-} from "../project/project-apps.js";
+} from "../project/project-apps.ts";
 
 export const DEV_WRITER: PlanWriter = {
   fieldManager: "sagong-dev",

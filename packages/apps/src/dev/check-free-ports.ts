@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { CommandError } from "@sagong/client/session";
-import type { PortWishes } from "./port-wishes.js";
+import type { PortWishes } from "./port-wishes.ts";
 
 const CONNECT_TIMEOUT_MS = 1_000;
 

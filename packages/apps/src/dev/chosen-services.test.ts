@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { WAIT_FOR } from "@sagong/api/extensions";
 import type { Io } from "@sagong/base/terminal";
 import { afterAll, expect, it } from "vitest";
-import { loadProject } from "../project/load-project.js";
-import { templateOf } from "../project/pod-template.js";
-import { loadServices, type ServiceChoice } from "./chosen-services.js";
+import { loadProject } from "../project/load-project.ts";
+import { templateOf } from "../project/pod-template.ts";
+import { loadServices, type ServiceChoice } from "./chosen-services.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-services-"));
 writeFileSync(

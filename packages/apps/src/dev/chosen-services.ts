@@ -4,8 +4,8 @@ import type { Service } from "@sagong/api/gen/core-v1";
 import type { Manifest } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
 import type { Workload } from "@sagong/compose";
-import type { DevProject } from "../project/load-project.js";
-import { templateOf, withTemplateAnnotations } from "../project/pod-template.js";
+import type { DevProject } from "../project/load-project.ts";
+import { templateOf, withTemplateAnnotations } from "../project/pod-template.ts";
 
 /** Services are identified here by their names in the compose file. */
 export interface ServiceChoice {

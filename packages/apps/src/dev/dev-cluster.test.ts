@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { claimDataDir, markReady } from "@sagong/orchestrator/parts";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { checkNetwork, ignoredPortOffsetWarning } from "./dev-cluster.js";
+import { checkNetwork, ignoredPortOffsetWarning } from "./dev-cluster.ts";
 
 let dataDir: string;
 beforeEach(() => {

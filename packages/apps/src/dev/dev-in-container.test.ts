@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ContainerCluster } from "@sagong/orchestrator/in-container";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { prepareContainerOpener } from "./dev-in-container.js";
+import { prepareContainerOpener } from "./dev-in-container.ts";
 
 describe("prepareContainerOpener() with a cluster that already runs", () => {
   async function open(hostProcesses: string, forbidsHostProcesses?: boolean): Promise<unknown> {

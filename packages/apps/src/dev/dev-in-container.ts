@@ -21,9 +21,9 @@ import {
   lastPortOffset,
   recordedMembers,
 } from "@sagong/orchestrator/parts";
-import type { DevProject } from "../project/load-project.js";
-import type { DevCluster } from "./dev-cluster.js";
-import { mountedPaths } from "./watch/prepare-shared-folders.js";
+import type { DevProject } from "../project/load-project.ts";
+import type { DevCluster } from "./dev-cluster.ts";
+import { mountedPaths } from "./watch/prepare-shared-folders.ts";
 
 interface DevChoice extends ContainerFlags {
   readonly dataDir: string;

@@ -1,7 +1,7 @@
 import type { Container } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { templateOf } from "../project/pod-template.js";
-import { applyDevOverrides } from "./development-object.js";
+import { templateOf } from "../project/pod-template.ts";
+import { applyDevOverrides } from "./development-object.ts";
 
 function toDevObject(container: Container) {
   const spec = { template: { spec: { containers: [container] } } };

@@ -3,7 +3,7 @@ import type { KubeObject } from "@sagong/api";
 import { ANONYMOUS_VOLUMES, UPDATED_FILES } from "@sagong/api/extensions";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Container, PodTemplateSpec, Volume } from "@sagong/api/gen/core-v1";
-import type { StagedFiles } from "./watch/copy-path.js";
+import type { StagedFiles } from "./watch/copy-path.ts";
 
 export interface DevOverrides {
   /** Digest of the workload's image on this machine. Pods of an older image are replaced. */

@@ -9,10 +9,10 @@ import type { Session } from "@sagong/client/session";
 import { Inquiry } from "@sagong/insight/inquiry";
 import { explanationText } from "@sagong/insight/text";
 import type { Answer } from "@sagong/insight/why";
-import { useComposeFieldNames, useServiceNames } from "../project/compose-fields.js";
-import { templateOf } from "../project/pod-template.js";
-import type { App } from "../project/project-apps.js";
-import { withSchedulerSettings } from "../project/scheduler-settings.js";
+import { useComposeFieldNames, useServiceNames } from "../project/compose-fields.ts";
+import { templateOf } from "../project/pod-template.ts";
+import type { App } from "../project/project-apps.ts";
+import { withSchedulerSettings } from "../project/scheduler-settings.ts";
 
 /** Resolves with the answer of `sagong why`, or with undefined if it finds no problem. */
 export async function explainApp(

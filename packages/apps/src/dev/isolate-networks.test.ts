@@ -6,9 +6,9 @@ import type { Io } from "@sagong/base/terminal";
 import type { Session } from "@sagong/client/session";
 import { evaluatePolicies, TrafficPlan } from "@sagong/network/network-policy/plan";
 import { afterAll, expect, it } from "vitest";
-import { loadProject } from "../project/load-project.js";
-import { templateOf } from "../project/pod-template.js";
-import { isolateNetworks } from "./isolate-networks.js";
+import { loadProject } from "../project/load-project.ts";
+import { templateOf } from "../project/pod-template.ts";
+import { isolateNetworks } from "./isolate-networks.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-isolate-"));
 afterAll(() => rmSync(folder, { recursive: true }));

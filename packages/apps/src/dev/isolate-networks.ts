@@ -9,10 +9,10 @@ import { crc32c, encodeUtf8 } from "@sagong/base";
 import { IS_LINUX } from "@sagong/base/real";
 import type { Manifest } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
-import { isolateProject, podRangesOf, policyOf, toManifest } from "../project/isolate-project.js";
-import type { DevProject } from "../project/load-project.js";
-import { templateOf, type WorkloadObject } from "../project/pod-template.js";
-import { FIRST_NAMESPACE } from "../project/project-records.js";
+import { isolateProject, podRangesOf, policyOf, toManifest } from "../project/isolate-project.ts";
+import type { DevProject } from "../project/load-project.ts";
+import { templateOf, type WorkloadObject } from "../project/pod-template.ts";
+import { FIRST_NAMESPACE } from "../project/project-records.ts";
 
 /** Marks the pods of a Compose project. With a checksum after a dot, it marks one network's pods. */
 const NETWORK_LABEL = "sagong.dev/network";

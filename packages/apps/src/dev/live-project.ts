@@ -23,25 +23,25 @@ import {
   emptyDevFolder,
   needsUserNamespace,
 } from "@sagong/orchestrator/parts";
-import { ignoreFiles } from "../project/build/build-files.js";
-import { BuildError } from "../project/build/run-build.js";
-import { ServiceBuilds } from "../project/build/service-builds.js";
-import { type DevProject, VOLUMES } from "../project/load-project.js";
-import type { App } from "../project/project-apps.js";
-import { remarkLine } from "../project/remark-line.js";
-import { planAnonymousVolumes } from "./anonymous-volumes.js";
-import type { DevCluster } from "./dev-cluster.js";
-import { type DevOverrides, applyDevOverrides } from "./development-object.js";
-import { serviceDnsProblem } from "./names-obstacle.js";
-import { requestedPorts } from "./port-wishes.js";
-import type { RunningApp } from "./running-app.js";
-import { getServiceImage, readImageVolumes } from "./service-image.js";
-import { stageFiles } from "./watch/prepare-shared-folders.js";
-import { recordStagedFiles, stagingKey, reuseUnchangedFiles } from "./watch/reuse-staged-files.js";
-import { effectOf } from "./watch/sync-or-rebuild.js";
-import { syncPaths } from "./watch/sync-paths.js";
-import type { EndWatch } from "./watch/watch-path.js";
-import { type FileChange, initialPaths, watchRules, watchSources } from "./watch/watch-rules.js";
+import { ignoreFiles } from "../project/build/build-files.ts";
+import { BuildError } from "../project/build/run-build.ts";
+import { ServiceBuilds } from "../project/build/service-builds.ts";
+import { type DevProject, VOLUMES } from "../project/load-project.ts";
+import type { App } from "../project/project-apps.ts";
+import { remarkLine } from "../project/remark-line.ts";
+import { planAnonymousVolumes } from "./anonymous-volumes.ts";
+import type { DevCluster } from "./dev-cluster.ts";
+import { type DevOverrides, applyDevOverrides } from "./development-object.ts";
+import { serviceDnsProblem } from "./names-obstacle.ts";
+import { requestedPorts } from "./port-wishes.ts";
+import type { RunningApp } from "./running-app.ts";
+import { getServiceImage, readImageVolumes } from "./service-image.ts";
+import { stageFiles } from "./watch/prepare-shared-folders.ts";
+import { recordStagedFiles, stagingKey, reuseUnchangedFiles } from "./watch/reuse-staged-files.ts";
+import { effectOf } from "./watch/sync-or-rebuild.ts";
+import { syncPaths } from "./watch/sync-paths.ts";
+import type { EndWatch } from "./watch/watch-path.ts";
+import { type FileChange, initialPaths, watchRules, watchSources } from "./watch/watch-rules.ts";
 
 export interface LiveProjectOptions extends CommandContext {
   readonly session: Session;

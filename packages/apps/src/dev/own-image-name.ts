@@ -2,8 +2,8 @@
  * A node looks an image up whenever a container starts. By then another checkout, or `sagong deploy`,
  * may have built the same name. So pods use a second tag that only their project has. Pure.
  */
-import { digestOf } from "../project/build/build-inputs.js";
-import type { ProjectLocation } from "./projects/project-process.js";
+import { digestOf } from "../project/build/build-inputs.ts";
+import type { ProjectLocation } from "./projects/project-process.ts";
 
 export function ownImageName(image: string, { dataDir, namespace }: ProjectLocation): string {
   const hasTag = /:[^/]*$/.test(image);

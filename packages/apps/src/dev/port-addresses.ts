@@ -1,6 +1,6 @@
 /** Writes the addresses of published ports for the user. Pure. */
 import { hostAndPort } from "@sagong/base";
-import type { PortRequest } from "./published-ports.js";
+import type { PortRequest } from "./published-ports.ts";
 
 /** Ports that do not speak HTTP: databases, queues and mail. */
 const OTHER_PROTOCOLS = [25, 1025, 1433, 3306, 4222, 5432, 5672, 6379, 9042, 11_211, 27_017];

@@ -1,6 +1,6 @@
 import { parseManifests } from "@sagong/client/objects";
 import { expect, it } from "vitest";
-import { requestedPorts } from "./port-wishes.js";
+import { requestedPorts } from "./port-wishes.ts";
 
 it("requestedPorts() finds the ports of pods through their Services", () => {
   const text = `

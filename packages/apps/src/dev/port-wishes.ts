@@ -3,8 +3,8 @@ import type { KubeObject } from "@sagong/api";
 import type { Container, PodTemplateSpec, Service } from "@sagong/api/gen/core-v1";
 import { matchesLabels } from "@sagong/api/selectors";
 import type { Workload } from "@sagong/compose";
-import type { DevProject } from "../project/load-project.js";
-import type { PortRequest } from "./published-ports.js";
+import type { DevProject } from "../project/load-project.ts";
+import type { PortRequest } from "./published-ports.ts";
 
 /** Ports by the name of the workload. */
 export type PortWishes = ReadonlyMap<string, readonly PortRequest[]>;

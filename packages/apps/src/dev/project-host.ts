@@ -13,30 +13,30 @@ import {
   type PodCheckWatch,
   watchPodCheck,
   watchCachedThenFresh,
-} from "../doctor/watch-pod-check.js";
-import { ServiceBuilds } from "../project/build/service-builds.js";
-import { ensureNamespace } from "../project/ensure-namespace.js";
-import { type DevProject, loadProject, type ProjectSelection } from "../project/load-project.js";
-import { templateOf } from "../project/pod-template.js";
-import type { App } from "../project/project-apps.js";
+} from "../doctor/watch-pod-check.ts";
+import { ServiceBuilds } from "../project/build/service-builds.ts";
+import { ensureNamespace } from "../project/ensure-namespace.ts";
+import { type DevProject, loadProject, type ProjectSelection } from "../project/load-project.ts";
+import { templateOf } from "../project/pod-template.ts";
+import type { App } from "../project/project-apps.ts";
 import {
   projectIdentityFields,
   type ProjectRecord,
   writeProject,
-} from "../project/project-records.js";
-import { AppLog } from "./app-log.js";
-import { deploy } from "./apply-app.js";
-import { type ChosenServices, loadServices, type ServiceChoice } from "./chosen-services.js";
-import type { DevCluster } from "./dev-cluster.js";
-import { isolateNetworks } from "./isolate-networks.js";
-import { LiveProject } from "./live-project.js";
-import type { Caller } from "./projects/project-process.js";
+} from "../project/project-records.ts";
+import { AppLog } from "./app-log.ts";
+import { deploy } from "./apply-app.ts";
+import { type ChosenServices, loadServices, type ServiceChoice } from "./chosen-services.ts";
+import type { DevCluster } from "./dev-cluster.ts";
+import { isolateNetworks } from "./isolate-networks.ts";
+import { LiveProject } from "./live-project.ts";
+import type { Caller } from "./projects/project-process.ts";
 import {
   mountedVolumes,
   type NamedVolume,
   assignVolumeFolder,
-} from "./projects/project-volumes.js";
-import { RunningApp } from "./running-app.js";
+} from "./projects/project-volumes.ts";
+import { RunningApp } from "./running-app.ts";
 
 /** Starts services, or brings them up to date. */
 export interface UpRequest extends ServiceChoice {

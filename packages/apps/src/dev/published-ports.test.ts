@@ -5,8 +5,8 @@ import { freePorts } from "@sagong/base/testing";
 import type { Session } from "@sagong/client/session";
 import { MACHINE_SOCKETS } from "@sagong/orchestrator/parts";
 import { expect, it, onTestFinished } from "vitest";
-import { portAddresses } from "./port-addresses.js";
-import { PublishedPorts } from "./published-ports.js";
+import { portAddresses } from "./port-addresses.ts";
+import { PublishedPorts } from "./published-ports.ts";
 
 /** A container that runs and is not ready, on the machine's network. */
 const UNHEALTHY: Pod = {

@@ -3,10 +3,10 @@ import { ifFound, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { followObjects, startDeadline } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
-import { listApps, ONE_OFF_LABEL } from "../project/project-apps.js";
-import { readProject, writeProject } from "../project/project-records.js";
-import { pruneProjectObjects } from "./apply-app.js";
-import type { ProjectLocation } from "./projects/project-process.js";
+import { listApps, ONE_OFF_LABEL } from "../project/project-apps.ts";
+import { readProject, writeProject } from "../project/project-records.ts";
+import { pruneProjectObjects } from "./apply-app.ts";
+import type { ProjectLocation } from "./projects/project-process.ts";
 
 /** Maximum time for containers to end. Their own limit is usually ten seconds. */
 const END_LIMIT_MS = 120_000;

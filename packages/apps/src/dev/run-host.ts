@@ -3,20 +3,20 @@ import { errorText } from "@sagong/base";
 import { aborted, EXIT_OK } from "@sagong/base/terminal";
 import type { Session } from "@sagong/client/session";
 import type { CommandContext } from "@sagong/orchestrator/parts";
-import type { ServiceBuilds } from "../project/build/service-builds.js";
-import { readProject } from "../project/project-records.js";
-import type { DevCluster } from "./dev-cluster.js";
+import type { ServiceBuilds } from "../project/build/service-builds.ts";
+import { readProject } from "../project/project-records.ts";
+import type { DevCluster } from "./dev-cluster.ts";
 import {
   type HostOptions,
   type PortsRequest,
   ProjectHost,
   type UpRequest,
-} from "./project-host.js";
-import { type ProjectLocation, serveProject } from "./projects/project-process.js";
-import { withProjectSession } from "./projects/project-session.js";
-import { prepareClusterOpener, isLastProjectInCluster } from "./projects/shared-cluster.js";
-import { removeApp } from "./remove-app.js";
-import { runTest } from "./run-test.js";
+} from "./project-host.ts";
+import { type ProjectLocation, serveProject } from "./projects/project-process.ts";
+import { withProjectSession } from "./projects/project-session.ts";
+import { prepareClusterOpener, isLastProjectInCluster } from "./projects/shared-cluster.ts";
+import { removeApp } from "./remove-app.ts";
+import { runTest } from "./run-test.ts";
 
 export interface ForegroundOptions {
   readonly request: UpRequest;

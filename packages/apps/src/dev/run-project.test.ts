@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { CommandContext } from "@sagong/orchestrator/parts";
 import { expect, it, onTestFinished } from "vitest";
-import { getOrCreateProject } from "../project/project-records.js";
-import { type DevOptions, runProject } from "./run-project.js";
+import { getOrCreateProject } from "../project/project-records.ts";
+import { type DevOptions, runProject } from "./run-project.ts";
 
 function newProject(settings: object = {}) {
   const folder = mkdtempSync(join(tmpdir(), "sagong-run-project-"));

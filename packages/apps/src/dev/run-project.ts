@@ -3,37 +3,37 @@ import { existsSync, globSync, readdirSync } from "node:fs";
 import { EXIT_FAILURE, EXIT_OK, rewriteCommandHints } from "@sagong/base/terminal";
 import { CommandError } from "@sagong/client/session";
 import { type CommandContext, removeDataDir, stopCluster } from "@sagong/orchestrator/parts";
-import { ServiceBuilds } from "../project/build/service-builds.js";
-import { type DevProject, loadProject, withAbsolutePaths } from "../project/load-project.js";
+import { ServiceBuilds } from "../project/build/service-builds.ts";
+import { type DevProject, loadProject, withAbsolutePaths } from "../project/load-project.ts";
 import {
   getOrCreateProject,
   findProject,
   FIRST_NAMESPACE,
   listProjects,
   readProject,
-} from "../project/project-records.js";
-import { remarkLine } from "../project/remark-line.js";
-import { checkFreePorts } from "./check-free-ports.js";
-import { loadServices } from "./chosen-services.js";
-import { removeClusterInContainer } from "./dev-in-container.js";
-import { requestedPorts } from "./port-wishes.js";
-import type { UpResponse, UpRequest } from "./project-host.js";
+} from "../project/project-records.ts";
+import { remarkLine } from "../project/remark-line.ts";
+import { checkFreePorts } from "./check-free-ports.ts";
+import { loadServices } from "./chosen-services.ts";
+import { removeClusterInContainer } from "./dev-in-container.ts";
+import { requestedPorts } from "./port-wishes.ts";
+import type { UpResponse, UpRequest } from "./project-host.ts";
 import {
   requestFromProjectProcess,
   endProjectProcess,
   findProjectProcess,
   type ProjectLocation,
   type ProjectProcess,
-} from "./projects/project-process.js";
-import { writeProjectKubeconfig } from "./projects/project-session.js";
+} from "./projects/project-process.ts";
+import { writeProjectKubeconfig } from "./projects/project-session.ts";
 import {
   prepareClusterOpener,
   type ClusterOptions,
   leaveCluster,
-} from "./projects/shared-cluster.js";
-import { startInBackground } from "./projects/start-in-background.js";
-import type { ForegroundOptions } from "./run-host.js";
-import { runTest } from "./run-test.js";
+} from "./projects/shared-cluster.ts";
+import { startInBackground } from "./projects/start-in-background.ts";
+import type { ForegroundOptions } from "./run-host.ts";
+import { runTest } from "./run-test.ts";
 
 export interface DevOptions extends ClusterOptions, ForegroundOptions {
   /** Whether all data of the cluster is deleted first. Refused if other projects have data there. */
@@ -78,7 +78,7 @@ export async function runProject(options: DevOptions, context: CommandContext): 
     try {
       await endProjectProcess(place, { ...context, signal: context.io.signal });
       // Imported late: a command that only sends a request needs none of these modules.
-      const { runInForeground } = await import("./run-host.js");
+      const { runInForeground } = await import("./run-host.ts");
       return await runInForeground({ cluster, place, early }, options, context);
     } finally {
       await leaveCluster(cluster, place, context);

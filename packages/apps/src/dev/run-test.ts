@@ -2,9 +2,9 @@
 import { spawn } from "node:child_process";
 import { EXEMPT, EXIT_FAILURE, type Io, waitForExit } from "@sagong/base/terminal";
 import type { CommandContext } from "@sagong/orchestrator/parts";
-import type { UpResponse } from "./project-host.js";
-import type { ProjectLocation } from "./projects/project-process.js";
-import { writeProjectKubeconfig } from "./projects/project-session.js";
+import type { UpResponse } from "./project-host.ts";
+import type { ProjectLocation } from "./projects/project-process.ts";
+import { writeProjectKubeconfig } from "./projects/project-session.ts";
 
 /** Resolves with the exit code. The command does not run if the app has failed. */
 export async function runTest(

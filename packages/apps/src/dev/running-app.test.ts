@@ -1,8 +1,8 @@
 import { realClock } from "@sagong/base/real";
 import type { Session } from "@sagong/client/session";
 import { describe, expect, it } from "vitest";
-import type { App } from "../project/project-apps.js";
-import { RunningApp } from "./running-app.js";
+import type { App } from "../project/project-apps.ts";
+import { RunningApp } from "./running-app.ts";
 
 describe("RunningApp.wait()", () => {
   it("prints nothing after a new deployment has ended the wait", async () => {

@@ -20,14 +20,14 @@ import {
   waitUntilReady,
 } from "@sagong/client/objects";
 import { LogFollower, type Session } from "@sagong/client/session";
-import type { App } from "../project/project-apps.js";
-import type { AppLog } from "./app-log.js";
-import { takenPortText } from "./check-free-ports.js";
-import { explainApp } from "./explain-app.js";
-import { type GrantedPort, portAddresses } from "./port-addresses.js";
-import type { PortWishes } from "./port-wishes.js";
-import { PublishedPorts } from "./published-ports.js";
-import { ReportedFailures } from "./shown-causes.js";
+import type { App } from "../project/project-apps.ts";
+import type { AppLog } from "./app-log.ts";
+import { takenPortText } from "./check-free-ports.ts";
+import { explainApp } from "./explain-app.ts";
+import { type GrantedPort, portAddresses } from "./port-addresses.ts";
+import type { PortWishes } from "./port-wishes.ts";
+import { PublishedPorts } from "./published-ports.ts";
+import { ReportedFailures } from "./shown-causes.ts";
 
 export interface RunningAppOptions {
   /** Prints a sentence for the user. */

@@ -13,10 +13,10 @@ import {
 } from "@sagong/node/images";
 import { ContainerCluster } from "@sagong/orchestrator/in-container";
 import type { CommandContext } from "@sagong/orchestrator/parts";
-import { fullName } from "../project/build/run-builder.js";
-import type { ServiceBuilds } from "../project/build/service-builds.js";
-import { ownImageName } from "./own-image-name.js";
-import type { ProjectLocation } from "./projects/project-process.js";
+import { fullName } from "../project/build/run-builder.ts";
+import type { ServiceBuilds } from "../project/build/service-builds.ts";
+import { ownImageName } from "./own-image-name.ts";
+import type { ProjectLocation } from "./projects/project-process.ts";
 
 export interface ImageSources {
   readonly store: ImageStore;

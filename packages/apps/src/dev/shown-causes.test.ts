@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ReportedFailures } from "./shown-causes.js";
+import { ReportedFailures } from "./shown-causes.ts";
 
 function app(revision: string) {
   const template = { metadata: { annotations: { "sagong.dev/revision": revision } } };

@@ -4,8 +4,8 @@
  */
 import { SERVICE_REVISION } from "@sagong/api/extensions";
 import type { Answer } from "@sagong/insight/why";
-import { templateOf } from "../project/pod-template.js";
-import type { App } from "../project/project-apps.js";
+import { templateOf } from "../project/pod-template.ts";
+import type { App } from "../project/project-apps.ts";
 
 export class ReportedFailures {
   readonly #last = new Map<string, string>();

@@ -31,12 +31,12 @@ import {
 } from "@sagong/insight/doctor";
 import { isContainerRunning } from "@sagong/orchestrator/in-container";
 import { missingForImages } from "@sagong/orchestrator/parts";
-import { readClusterFacts } from "./facts/cluster.js";
-import { readContainerFacts } from "./facts/containers.js";
-import { readDiskFacts } from "./facts/disk.js";
-import { readMachineFacts } from "./facts/machine.js";
-import { readFirewallFacts, readPodNetworkFacts, readPortFacts } from "./facts/network.js";
-import { readDnsAndRegistryFacts, type RegistryChoice } from "./facts/outside.js";
+import { readClusterFacts } from "./facts/cluster.ts";
+import { readContainerFacts } from "./facts/containers.ts";
+import { readDiskFacts } from "./facts/disk.ts";
+import { readMachineFacts } from "./facts/machine.ts";
+import { readFirewallFacts, readPodNetworkFacts, readPortFacts } from "./facts/network.ts";
+import { readDnsAndRegistryFacts, type RegistryChoice } from "./facts/outside.ts";
 
 export interface DoctorContext {
   readonly io: Pick<Io, "env" | "program" | "signal">;

@@ -2,8 +2,8 @@
 import { errorText } from "@sagong/base";
 import { findingsText } from "@sagong/insight/doctor";
 import { missingForImages } from "@sagong/orchestrator/parts";
-import { type DoctorContext, DoctorChecks } from "./examine.js";
-import { readTarget, type DoctorTargetOptions } from "./target.js";
+import { type DoctorContext, DoctorChecks } from "./examine.ts";
+import { readTarget, type DoctorTargetOptions } from "./target.ts";
 
 export interface FailedStart extends DoctorTargetOptions {
   readonly error?: unknown;

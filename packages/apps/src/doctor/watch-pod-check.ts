@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { podCheckFailure, type PodCheckResult } from "@sagong/api/extensions";
 import { type Clock, delay, errorText } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
-import { firstNodeName, readTarget, type DoctorTargetOptions } from "./target.js";
+import { firstNodeName, readTarget, type DoctorTargetOptions } from "./target.ts";
 
 export interface PodCheckOptions extends DoctorTargetOptions {
   /** Default: the first node of the data folder. */
@@ -94,7 +94,7 @@ async function reportPodCheck(
   const result = await readPodCheckResult({ ...options, node }, context);
   if (podCheckFailure(result) === undefined) return;
   const [{ DoctorChecks }, { findingsText }] = await Promise.all([
-    import("./examine.js"),
+    import("./examine.ts"),
     import("@sagong/insight/doctor"),
   ]);
   const check = { node, isOwn: true, result };
@@ -126,7 +126,7 @@ async function readPodCheckResult(
     if (result) return result;
     throw signal.reason;
   }
-  const { requestPodCheck } = await import("./cluster-api.js");
+  const { requestPodCheck } = await import("./cluster-api.ts");
   for (let errors = 1; ; errors++) {
     try {
       return await requestPodCheck(dataDir, { node, isFresh }, { clock, signal });

@@ -9,8 +9,8 @@ import {
   type ManifestTarget,
 } from "@sagong/client/objects";
 import { type Session, withTimeout } from "@sagong/client/session";
-import { objectName } from "./object-kinds.js";
-import { needsWrite, type PlanStep, targetOf } from "./plan-project.js";
+import { objectName } from "./object-kinds.ts";
+import { needsWrite, type PlanStep, targetOf } from "./plan-project.ts";
 
 export interface PlanWriter {
   readonly fieldManager: string;

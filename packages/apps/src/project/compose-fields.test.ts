@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { useComposeFieldNames, useServiceNames } from "./compose-fields.js";
+import { useComposeFieldNames, useServiceNames } from "./compose-fields.ts";
 
 it.each([
   ["[spec.containers[0].command]", "[services.db.command]"],

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { diskFiles, STDIN } from "./disk-files.js";
+import { diskFiles, STDIN } from "./disk-files.ts";
 
 const textOf = (latin1: string): string => diskFiles(Buffer.from(latin1, "latin1")).text(STDIN);
 

@@ -7,10 +7,10 @@ import {
 } from "@sagong/api";
 import { parseManifests } from "@sagong/client/objects";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { deploy, pruneProjectObjects } from "../dev/apply-app.js";
-import { openReleaseCluster, type ReleaseCluster } from "../testing/release-cluster.js";
-import { releaseObjects } from "../testing/release-objects.js";
-import { testObject } from "../testing/released-app.js";
+import { deploy, pruneProjectObjects } from "../dev/apply-app.ts";
+import { openReleaseCluster, type ReleaseCluster } from "../testing/release-cluster.ts";
+import { releaseObjects } from "../testing/release-objects.ts";
+import { testObject } from "../testing/released-app.ts";
 
 let cluster: ReleaseCluster;
 beforeAll(async () => void (cluster = await openReleaseCluster()));

@@ -8,9 +8,9 @@ import {
   type ManifestTarget,
 } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
-import { type PlanWriter, writeObject } from "./apply-plan.js";
-import { groupKind } from "./object-kinds.js";
-import { isServed, type PlanStep, targetOf } from "./plan-project.js";
+import { type PlanWriter, writeObject } from "./apply-plan.ts";
+import { groupKind } from "./object-kinds.ts";
+import { isServed, type PlanStep, targetOf } from "./plan-project.ts";
 
 /** Kinds whose update can delete data. */
 const STORAGE_KIND = /^(?:PersistentVolume|VolumeSnapshotContent\.snapshot\.storage\.k8s\.io)$/;

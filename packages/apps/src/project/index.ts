@@ -1,17 +1,17 @@
 /** Reads, builds and applies a project. */
-export { buildAll } from "./build/build-all.js";
-export { readPatterns } from "./build/build-files.js";
-export { digestOf, recordOf, withRecord } from "./build/build-inputs.js";
-export { type BuilderName, BUILDERS } from "./build/builders.js";
-export { settingsText } from "./build/plan-builds.js";
-export { findBuilder, runBuilder, withBuildFolder } from "./build/run-builder.js";
-export { ServiceBuilds } from "./build/service-builds.js";
-export { withoutCredentials } from "./build/without-credentials.js";
-export { diskFiles, STDIN } from "./disk-files.js";
-export { defaultDataDir, hasApp } from "./find-app.js";
-export { findApplyErrors } from "./find-refusals.js";
-export { loadProject, type ProjectSelection } from "./load-project.js";
-export { manifestText, prepareForReapply } from "./manifest-text.js";
+export { buildAll } from "./build/build-all.ts";
+export { readPatterns } from "./build/build-files.ts";
+export { digestOf, recordOf, withRecord } from "./build/build-inputs.ts";
+export { type BuilderName, BUILDERS } from "./build/builders.ts";
+export { settingsText } from "./build/plan-builds.ts";
+export { findBuilder, runBuilder, withBuildFolder } from "./build/run-builder.ts";
+export { ServiceBuilds } from "./build/service-builds.ts";
+export { withoutCredentials } from "./build/without-credentials.ts";
+export { diskFiles, STDIN } from "./disk-files.ts";
+export { defaultDataDir, hasApp } from "./find-app.ts";
+export { findApplyErrors } from "./find-refusals.ts";
+export { loadProject, type ProjectSelection } from "./load-project.ts";
+export { manifestText, prepareForReapply } from "./manifest-text.ts";
 export {
   type App,
   isRunning,
@@ -19,8 +19,8 @@ export {
   ONE_OFF_LABEL,
   SERVICE,
   TIMEOUT_MS,
-} from "./project-apps.js";
-export { getOrCreateProject, projectFile, readProject, writeProject } from "./project-records.js";
-export { remarkLine } from "./remark-line.js";
-export { type SchedulerFlags, withSchedulerSettings } from "./scheduler-settings.js";
-export { explainStoppedCluster, localClusterServer } from "./stopped-cluster.js";
+} from "./project-apps.ts";
+export { getOrCreateProject, projectFile, readProject, writeProject } from "./project-records.ts";
+export { remarkLine } from "./remark-line.ts";
+export { type SchedulerFlags, withSchedulerSettings } from "./scheduler-settings.ts";
+export { explainStoppedCluster, localClusterServer } from "./stopped-cluster.ts";

@@ -7,10 +7,10 @@ import type { Node } from "@sagong/api/gen/core-v1";
 import type { Io } from "@sagong/base/terminal";
 import { evaluatePolicies, TrafficPlan } from "@sagong/network/network-policy/plan";
 import { afterAll, expect, it } from "vitest";
-import type { DevProject } from "./load-project.js";
-import { podTemplateOf } from "./object-kinds.js";
-import { loadDeployedProject } from "../deploy/release/deployed-project.js";
-import { isolateProject, podRangesOf, SERVER_POD_RANGES } from "./isolate-project.js";
+import type { DevProject } from "./load-project.ts";
+import { podTemplateOf } from "./object-kinds.ts";
+import { loadDeployedProject } from "../deploy/release/deployed-project.ts";
+import { isolateProject, podRangesOf, SERVER_POD_RANGES } from "./isolate-project.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-isolate-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -12,7 +12,7 @@ import type { Manifest } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
 import type { Remark, Workload } from "@sagong/compose";
 import { podNetwork } from "@sagong/orchestrator/parts";
-import type { DevProject } from "./load-project.js";
+import type { DevProject } from "./load-project.ts";
 
 export interface IsolationPlace {
   /** Objects of the current release. Undefined for a new project. */

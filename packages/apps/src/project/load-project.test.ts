@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Io } from "@sagong/base/terminal";
 import { expect, it, onTestFinished } from "vitest";
-import { loadProject } from "./load-project.js";
+import { loadProject } from "./load-project.ts";
 
 it.each([
   ["an optional env file", { env_file: [{ path: "later/file", required: false }] }],

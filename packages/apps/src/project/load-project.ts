@@ -20,9 +20,9 @@ import {
   type Remark,
   type Workload,
 } from "@sagong/compose";
-import { diskFiles } from "./disk-files.js";
-import { forEnvironment } from "./environment-files.js";
-import { findProjectVolume, listProjects } from "./project-records.js";
+import { diskFiles } from "./disk-files.ts";
+import { forEnvironment } from "./environment-files.ts";
+import { findProjectVolume, listProjects } from "./project-records.ts";
 
 export interface DevProject extends ProjectContent {
   readonly name: string;

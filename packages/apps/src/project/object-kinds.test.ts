@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { holdsData, isReplaceable, templateClaimNames } from "./object-kinds.js";
+import { holdsData, isReplaceable, templateClaimNames } from "./object-kinds.ts";
 
 describe("holdsData()", () => {
   it.each([

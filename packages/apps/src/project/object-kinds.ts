@@ -7,7 +7,7 @@ import type {
 import type { CronJob } from "@sagong/api/gen/batch-v1";
 import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { dataKindOf, deletesClaims } from "@sagong/client/objects";
-import { templateOf } from "./pod-template.js";
+import { templateOf } from "./pod-template.ts";
 
 const WORKLOADS = [
   "Deployment.apps",

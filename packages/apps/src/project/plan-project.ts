@@ -2,7 +2,7 @@
 import { ifFound, type KubeObject } from "@sagong/api";
 import { keyOfTarget, type ManifestTarget, manifestTarget } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
-import { objectName } from "./object-kinds.js";
+import { objectName } from "./object-kinds.ts";
 
 export interface PlanStep {
   /**

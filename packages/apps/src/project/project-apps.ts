@@ -6,7 +6,7 @@ import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { matchesLabels } from "@sagong/api/selectors";
 import type { ServerResource } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
-import { templateOf } from "./pod-template.js";
+import { templateOf } from "./pod-template.ts";
 
 /** Label of objects that `sagong dev` has created. Its value is the project's label. */
 export const OWN_LABEL = "sagong.dev/created-by";

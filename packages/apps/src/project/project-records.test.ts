@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { getOrCreateProject, findProject, type ProjectIdentity } from "./project-records.js";
+import { getOrCreateProject, findProject, type ProjectIdentity } from "./project-records.ts";
 
 let dir: string;
 beforeEach(() => void (dir = mkdtempSync(join(tmpdir(), "sagong-projects-"))));

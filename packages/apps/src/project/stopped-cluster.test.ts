@@ -6,7 +6,7 @@ import { writeKubeconfig } from "@sagong/client/pki";
 import { ConnectionError, findKubeconfig } from "@sagong/client/rest";
 import { errorLine } from "@sagong/client/session";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { startCommand, explainStoppedCluster } from "./stopped-cluster.js";
+import { startCommand, explainStoppedCluster } from "./stopped-cluster.ts";
 
 const server = "https://127.0.0.1:6443";
 const refusal = (code: string) =>

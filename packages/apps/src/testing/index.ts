@@ -1,2 +1,2 @@
 /** Helpers for tests. */
-export { openReleaseCluster, type ReleaseCluster } from "./release-cluster.js";
+export { openReleaseCluster, type ReleaseCluster } from "./release-cluster.ts";

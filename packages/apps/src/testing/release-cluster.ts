@@ -21,7 +21,7 @@ import {
   StatefulSetController,
 } from "@sagong/controllers";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
-import { sendInProcess } from "./send-in-process.js";
+import { sendInProcess } from "./send-in-process.ts";
 
 export interface ReleaseCluster {
   readonly client: ObjectClient;

@@ -1,10 +1,10 @@
 import type { KubeObject } from "@sagong/api";
 import { errorLine } from "@sagong/client/session";
-import { offerRelease, type ReleaseOffer } from "../deploy/release/offer-release.js";
-import { currentRelease, nextNumber, rollbackTarget } from "../deploy/release/release.js";
-import { configVersions, normalizeObjects } from "../deploy/release/release-content.js";
-import { listReleases } from "../deploy/release/release-store.js";
-import type { ReleaseCluster, SessionOptions } from "./release-cluster.js";
+import { offerRelease, type ReleaseOffer } from "../deploy/release/offer-release.ts";
+import { currentRelease, nextNumber, rollbackTarget } from "../deploy/release/release.ts";
+import { configVersions, normalizeObjects } from "../deploy/release/release-content.ts";
+import { listReleases } from "../deploy/release/release-store.ts";
+import type { ReleaseCluster, SessionOptions } from "./release-cluster.ts";
 
 export type TestWish = readonly KubeObject[] | "rollback";
 export type TestOffer = Partial<ReleaseOffer> & SessionOptions;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { alignedZeros, CHUNK_BYTES, returnChunk, borrowChunk } from "./aligned-memory.js";
+import { alignedZeros, CHUNK_BYTES, returnChunk, borrowChunk } from "./aligned-memory.ts";
 
 describe("borrowChunk()", () => {
   it("lends each chunk to one borrower at a time, up to a limit", () => {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { buildInfo } from "./build-info.js";
-import { architectureName } from "./processor-name.js";
+import { buildInfo } from "./build-info.ts";
+import { architectureName } from "./processor-name.ts";
 
 it("buildInfo() names the platform as Kubernetes does", () => {
   expect(["x64", "arm64", "ppc64"].map(architectureName)).toEqual(["amd64", "arm64", "ppc64le"]);

@@ -1,8 +1,8 @@
 /** Version and platform of this program, in the form of Kubernetes' `/version`. */
-import { KUBERNETES_VERSION, SAGONG_COMMIT, SAGONG_VERSION } from "../versions.js";
-import type { MetricsRegistry } from "../metrics.js";
-import { PLATFORM } from "./platform/platform.js";
-import { architectureName } from "./processor-name.js";
+import { KUBERNETES_VERSION, SAGONG_COMMIT, SAGONG_VERSION } from "../versions.ts";
+import type { MetricsRegistry } from "../metrics.ts";
+import { PLATFORM } from "./platform/platform.ts";
+import { architectureName } from "./processor-name.ts";
 
 export interface BuildInfo {
   readonly major: string;

@@ -2,10 +2,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { assert } from "../assert.js";
-import { CHUNK_BYTES } from "./aligned-memory.js";
-import { DirectFile, type DirectFileOptions } from "./direct-file.js";
-import { supportsDirectIo, patternBytes } from "./testing/index.js";
+import { assert } from "../assert.ts";
+import { CHUNK_BYTES } from "./aligned-memory.ts";
+import { DirectFile, type DirectFileOptions } from "./direct-file.ts";
+import { supportsDirectIo, patternBytes } from "./testing/index.ts";
 
 const BLOCK_BYTES = 4_096;
 

@@ -17,11 +17,11 @@
  */
 import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
-import { assert } from "../assert.js";
-import { hasCode } from "../error-code.js";
-import { alignedZeros, returnChunk, borrowChunk } from "./aligned-memory.js";
-import { IS_LINUX } from "./platform/platform.js";
-import { writeAll } from "./write-all.js";
+import { assert } from "../assert.ts";
+import { hasCode } from "../error-code.ts";
+import { alignedZeros, returnChunk, borrowChunk } from "./aligned-memory.ts";
+import { IS_LINUX } from "./platform/platform.ts";
+import { writeAll } from "./write-all.ts";
 
 /** The block size that all usual disks and file systems accept. Most accept 512, too. */
 const BLOCK_BYTES = 4_096;

@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { findExecutable, toolFolders } from "./find-executable.js";
+import { findExecutable, toolFolders } from "./find-executable.ts";
 
 it("finds the first executable file, and skips folders and other files", () => {
   const root = mkdtempSync(join(tmpdir(), "sagong-executable-"));

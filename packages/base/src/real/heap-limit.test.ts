@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { heapLimitBytes } from "./heap-limit.js";
+import { heapLimitBytes } from "./heap-limit.ts";
 
 const MEBIBYTE = 1024 * 1024;
 

@@ -1,5 +1,5 @@
 import { homedir } from "node:os";
-import { errorText } from "../logger.js";
+import { errorText } from "../logger.ts";
 
 /**
  * The user's home folder, which may not exist. Without `HOME` in `env`, this process's own counts.

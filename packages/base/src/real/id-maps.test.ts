@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { hasId, parseIdMap } from "./id-maps.js";
+import { hasId, parseIdMap } from "./id-maps.ts";
 
 describe("parseIdMap()", () => {
   it("parses the ID ranges that newuidmap assigns to a user", () => {

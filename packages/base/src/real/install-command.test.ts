@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { installCommand } from "./install-command.js";
+import { installCommand } from "./install-command.ts";
 
 it("installCommand() uses the package manager that the machine has", () => {
   expect(installCommand("runc", (path) => path === "/sbin/apk")).toMatch(/^(sudo )?apk add runc$/);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { VirtualClock } from "../clock.js";
-import { createLogger, type LogFields } from "../logger.js";
-import { logStalls } from "./log-stalls.js";
+import { VirtualClock } from "../clock.ts";
+import { createLogger, type LogFields } from "../logger.ts";
+import { logStalls } from "./log-stalls.ts";
 
 /** A clock whose time can pass without its timers. */
 class StallingClock extends VirtualClock {

@@ -1,8 +1,8 @@
 /** Logs stalls of the event loop, with figures that tell a busy machine from a busy process. */
 import { readFileSync } from "node:fs";
-import { type Clock, untilNextPeriod } from "../clock.js";
-import type { Logger } from "../logger.js";
-import { backgroundClock } from "./real-clock.js";
+import { type Clock, untilNextPeriod } from "../clock.ts";
+import type { Logger } from "../logger.ts";
+import { backgroundClock } from "./real-clock.ts";
 
 const CHECK_MS = 500;
 /** The interval for a process that has used less than `QUIET_SHARE` of a processor. */

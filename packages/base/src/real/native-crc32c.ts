@@ -1,8 +1,8 @@
 /** Lets `crc32c()` use the processor's instruction, which is six times as fast for long inputs. */
 import { createRequire } from "node:module";
 import type * as Library from "@node-rs/crc32";
-import { setNativeCrc32c } from "../crc32c.js";
-import { errorText } from "../logger.js";
+import { setNativeCrc32c } from "../crc32c.ts";
+import { errorText } from "../logger.ts";
 
 /**
  * Returns the reason if the library cannot be loaded. npm installs the library for only one

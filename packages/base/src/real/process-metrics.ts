@@ -1,7 +1,7 @@
 /** The process metrics that every Prometheus client library provides, as far as the platform supports them. */
 import { readdirSync, readFileSync } from "node:fs";
-import type { Clock } from "../clock.js";
-import type { MetricsRegistry } from "../metrics.js";
+import type { Clock } from "../clock.ts";
+import type { MetricsRegistry } from "../metrics.ts";
 
 export function registerProcessMetrics(registry: MetricsRegistry, clock: Clock): void {
   const gauge = (name: string, help: string, value: () => number): void =>

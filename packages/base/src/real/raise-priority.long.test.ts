@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { getPriority } from "node:os";
 import { expect, it } from "vitest";
-import { raisePriority } from "./raise-priority.js";
+import { raisePriority } from "./raise-priority.ts";
 
 it.skipIf(process.getuid?.() !== 0)(
   "raisePriority() raises the scheduling priority of a running process",

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { backgroundClock, realClock } from "./real-clock.js";
+import { backgroundClock, realClock } from "./real-clock.ts";
 
 const DAY_MS = 86_400_000;
 

@@ -10,8 +10,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { MOUNT_INFO, mountsBelow } from "./mount-table.js";
-import { checkNoMounts, REMOVE_TREE_SHELL, removeTreeSync } from "./remove-tree.js";
+import { MOUNT_INFO, mountsBelow } from "./mount-table.ts";
+import { checkNoMounts, REMOVE_TREE_SHELL, removeTreeSync } from "./remove-tree.ts";
 
 function makeRoot(): string {
   const root = realpathSync(mkdtempSync(join(tmpdir(), "sagong-remove-")));

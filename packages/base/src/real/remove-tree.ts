@@ -6,7 +6,7 @@
 import { lstatSync, realpathSync, rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { hasCode } from "@sagong/base";
-import { MOUNT_INFO, mountsBelow } from "./mount-table.js";
+import { MOUNT_INFO, mountsBelow } from "./mount-table.ts";
 
 /** Removes a file, link or folder, if it exists. Throws and removes nothing if it holds a mount. */
 export function removeTreeSync(path: string): void {

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { RotatingLogFile, type LogFileRotation } from "./rotating-log-file.js";
+import { RotatingLogFile, type LogFileRotation } from "./rotating-log-file.ts";
 
 let folder: string;
 beforeEach(async () => {

@@ -19,7 +19,7 @@ import { basename, dirname, extname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
 import { type Clock, errorText } from "@sagong/base";
-import { renamePathSync, renamePath } from "./platform/rename-path.js";
+import { renamePathSync, renamePath } from "./platform/rename-path.ts";
 
 export interface LogFileRotation {
   /** Maximum size of a file. A line that would exceed it starts a new file. */

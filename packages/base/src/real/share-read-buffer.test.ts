@@ -3,9 +3,9 @@ import { PassThrough } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { TLSSocket } from "node:tls";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { shareReadBuffer } from "./share-read-buffer.js";
-import { patternBytes } from "./testing/pattern-bytes.js";
-import { socketPair } from "./testing/socket-pair.js";
+import { shareReadBuffer } from "./share-read-buffer.ts";
+import { patternBytes } from "./testing/pattern-bytes.ts";
+import { socketPair } from "./testing/socket-pair.ts";
 
 const MANY = Buffer.from(patternBytes(1, 8 * 1024 * 1024));
 

@@ -3,9 +3,9 @@ import { closeSync, fstatSync, mkdtempSync, openSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { buffer, text } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { SocketWriter } from "./socket-writer.js";
-import { patternBytes } from "./testing/pattern-bytes.js";
-import { socketPair } from "./testing/socket-pair.js";
+import { SocketWriter } from "./socket-writer.ts";
+import { patternBytes } from "./testing/pattern-bytes.ts";
+import { socketPair } from "./testing/socket-pair.ts";
 
 /** More bytes than the kernel accepts for a socket whose other end does not read. */
 const MANY = Buffer.from(patternBytes(1, 24 * 1024 * 1024));

@@ -8,7 +8,7 @@
  */
 import { writeSync, writevSync } from "node:fs";
 import type { Socket } from "node:net";
-import { hasCode } from "../error-code.js";
+import { hasCode } from "../error-code.ts";
 
 const NO_DESCRIPTOR = -1;
 

@@ -1,7 +1,7 @@
 import { PassThrough } from "node:stream";
 import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { isLogDraining, streamLogger } from "./stream-logger.js";
+import { isLogDraining, streamLogger } from "./stream-logger.ts";
 
 const TEXT = "a\u001b[2J\u009b\u202e\r\nb";
 

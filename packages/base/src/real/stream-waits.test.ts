@@ -1,7 +1,7 @@
 import { EventEmitter, once } from "node:events";
 import { PassThrough } from "node:stream";
 import { expect, it } from "vitest";
-import { waitForDrain, waitUntilClosed } from "./stream-waits.js";
+import { waitForDrain, waitUntilClosed } from "./stream-waits.ts";
 
 it.each(["drain", "close"])(
   "waitForDrain() resolves at %s, and removes its listeners",

@@ -1,5 +1,5 @@
 import { writev } from "node:fs";
-import { totalByteLength } from "../bytes.js";
+import { totalByteLength } from "../bytes.ts";
 
 /**
  * Writes all parts one after the other, or rejects. Uses the callback interface, which costs half

@@ -3,4 +3,4 @@ export {
   normalizeYamlText,
   withoutQuotedYaml,
   findYamlProblem,
-} from "./yaml-file.js";
+} from "./yaml-file.ts";

@@ -9,7 +9,7 @@ import {
   type SchemaOptions,
   visit,
 } from "yaml";
-import { suspiciousCharacterAtKey, suspiciousCharacterNear } from "./foreign-characters.js";
+import { suspiciousCharacterAtKey, suspiciousCharacterNear } from "./foreign-characters.ts";
 
 export interface YamlProblem {
   /** Position in the text. */

@@ -1,7 +1,7 @@
 /** Checks the flags that `--apiserver-arg` passes to `sagong apiserver`. */
 import { EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
-import { createProgram, parseArguments } from "../command-line.js";
-import { addClusterFlags, type ClusterSettings, clusterSettings } from "./security-flags.js";
+import { createProgram, parseArguments } from "../command-line.ts";
+import { addClusterFlags, type ClusterSettings, clusterSettings } from "./security-flags.ts";
 
 /** Parses the flags into settings. If they are invalid, prints the error and returns the exit code. */
 export function parseApiServerArgs(

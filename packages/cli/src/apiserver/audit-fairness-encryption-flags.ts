@@ -12,7 +12,7 @@ import {
   readFlagValue,
   parseBooleanFlag,
   parseWholeNumber,
-} from "../command-line.js";
+} from "../command-line.ts";
 
 export interface ServerPolicyFlags {
   readonly auditPolicyFile?: AuditSettings["policy"];

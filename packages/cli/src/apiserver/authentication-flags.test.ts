@@ -1,8 +1,8 @@
 import type { Command } from "@sagong/base/terminal";
 import { typeCommand } from "@sagong/base/testing";
 import { expect, it } from "vitest";
-import { createProgram, parseArguments } from "../command-line.js";
-import { addAuthenticationFlags, authenticationOf } from "./authentication-flags.js";
+import { createProgram, parseArguments } from "../command-line.ts";
+import { addAuthenticationFlags, authenticationOf } from "./authentication-flags.ts";
 
 /** Parses the flags without starting a server. */
 const readFlags: Command = async (args, io) => {

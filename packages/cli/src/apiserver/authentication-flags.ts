@@ -16,7 +16,7 @@ import {
   readFlagValue,
   parseBooleanFlag,
   parseCommaList,
-} from "../command-line.js";
+} from "../command-line.ts";
 
 interface Flags {
   readonly anonymousAuth?: boolean;

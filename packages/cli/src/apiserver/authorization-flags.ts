@@ -12,7 +12,7 @@ import {
 } from "@sagong/apiserver";
 import { loadKubeconfig } from "@sagong/client/rest";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
-import { parseDurationFlag, readFlagValue, parseCommaList } from "../command-line.js";
+import { parseDurationFlag, readFlagValue, parseCommaList } from "../command-line.ts";
 
 interface Flags {
   readonly authorizationMode?: readonly AuthorizationMode[];

@@ -1,6 +1,6 @@
 import { EMULATED_VERSIONS, parseEmulatedMinor } from "@sagong/api";
 import { Option } from "commander";
-import { readFlagValue } from "../command-line.js";
+import { readFlagValue } from "../command-line.ts";
 
 /** The parsed value always has the form `1.34`. */
 export function emulatedVersionOption(): Option {

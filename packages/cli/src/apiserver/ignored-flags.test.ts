@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { separateIgnoredFlags } from "./ignored-flags.js";
+import { separateIgnoredFlags } from "./ignored-flags.ts";
 
 it("separates flags without effect, with their values in both forms", () => {
   const args = ["--profiling", "--v=2", "--event-ttl", "1h", "--feature-gates=A=true", "--typo"];

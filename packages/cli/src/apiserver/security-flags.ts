@@ -13,18 +13,18 @@ import {
 } from "@sagong/apiserver";
 import { errorText } from "@sagong/base";
 import type { Command as Program } from "commander";
-import { parseBooleanFlag, readFlagValue, parseWholeNumber } from "../command-line.js";
+import { parseBooleanFlag, readFlagValue, parseWholeNumber } from "../command-line.ts";
 import {
   addServerPolicyFlags,
   type ServerPolicyFlags,
   serverPolicySettings,
-} from "./audit-fairness-encryption-flags.js";
+} from "./audit-fairness-encryption-flags.ts";
 import {
   addAuthenticationFlags,
   AuthenticationFlagsError,
   authenticationOf,
-} from "./authentication-flags.js";
-import { addAuthorizationFlags, authorizationOf } from "./authorization-flags.js";
+} from "./authentication-flags.ts";
+import { addAuthorizationFlags, authorizationOf } from "./authorization-flags.ts";
 
 interface Flags extends ServerPolicyFlags {
   readonly enableAdmissionPlugins?: readonly string[];

@@ -28,14 +28,14 @@ import {
   parseWholeNumber,
   readFlagValue,
   transportOption,
-} from "../command-line.js";
-import type { DaemonDependencies } from "../daemon/run-daemon.js";
-import { recordFlags } from "../flag-texts.js";
-import { emulatedVersionOption } from "./emulated-version-option.js";
-import { separateIgnoredFlags } from "./ignored-flags.js";
-import { addClusterFlags, clusterSettings } from "./security-flags.js";
-import { addServingFlags, type ServingFlags, servingOptions } from "./serving-flags.js";
-import { storeTls, type StoreTlsFlags } from "./store-tls.js";
+} from "../command-line.ts";
+import type { DaemonDependencies } from "../daemon/run-daemon.ts";
+import { recordFlags } from "../flag-texts.ts";
+import { emulatedVersionOption } from "./emulated-version-option.ts";
+import { separateIgnoredFlags } from "./ignored-flags.ts";
+import { addClusterFlags, clusterSettings } from "./security-flags.ts";
+import { addServingFlags, type ServingFlags, servingOptions } from "./serving-flags.ts";
+import { storeTls, type StoreTlsFlags } from "./store-tls.ts";
 
 export interface ServerCommandLine {
   readonly logLevel: LogLevel;

@@ -5,7 +5,7 @@ import type { Clock, Logger } from "@sagong/base";
 import type { KeyPair } from "@sagong/client/pki";
 import { createReloadingReader } from "@sagong/kv/client";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
-import { checkPemPath, parseDurationFlag } from "../command-line.js";
+import { checkPemPath, parseDurationFlag } from "../command-line.ts";
 
 export interface ServingFlags {
   readonly tlsCertFile?: string;

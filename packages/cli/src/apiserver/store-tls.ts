@@ -2,7 +2,7 @@
 import { createSecureContext } from "node:tls";
 import type { Clock, Logger } from "@sagong/base";
 import { createReloadingReader, type EtcdClientOptions } from "@sagong/kv/client";
-import { readPemFile } from "../command-line.js";
+import { readPemFile } from "../command-line.ts";
 
 export interface StoreTlsFlags {
   readonly etcdCafile?: string;

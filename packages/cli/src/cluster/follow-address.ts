@@ -10,7 +10,7 @@ import {
   isAssigned,
   removeClusterAddress,
 } from "@sagong/orchestrator/parts";
-import type { ForegroundCluster } from "./run-cluster.js";
+import type { ForegroundCluster } from "./run-cluster.ts";
 
 export interface RunTiming extends Pick<ForegroundCluster, "awaitRestart"> {
   /** Monotonic time at which this start began. */

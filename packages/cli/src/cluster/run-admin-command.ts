@@ -9,7 +9,7 @@ import {
   openControlPlaneAdmin,
   type StepDependencies,
 } from "@sagong/orchestrator/parts";
-import { runForegroundCommand } from "./run-cluster.js";
+import { runForegroundCommand } from "./run-cluster.ts";
 
 export interface AdminCommand {
   /** Command name after `sagong`. */

@@ -24,15 +24,15 @@ import {
   updateProtection,
 } from "@sagong/orchestrator/parts";
 import { InvalidArgumentError, Option } from "commander";
-import { parseApiServerArgs } from "../apiserver/api-server-args.js";
-import { type BackupFlags, scheduleOf } from "../daemon/backup-flags.js";
-import { type EndpointFlags, endpointSettings } from "../daemon/control-plane-endpoint-flags.js";
-import { hostProcessesAdvice } from "../daemon/host-processes-flag.js";
-import type { KeepingFlags } from "../daemon/kept-flags.js";
-import type { PublicPortsFlags } from "../daemon/public-ports-flag.js";
-import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
-import { runtimeToFlags } from "../daemon/runtime-texts.js";
-import { runCluster, type RunContext } from "./run-cluster.js";
+import { parseApiServerArgs } from "../apiserver/api-server-args.ts";
+import { type BackupFlags, scheduleOf } from "../daemon/backup-flags.ts";
+import { type EndpointFlags, endpointSettings } from "../daemon/control-plane-endpoint-flags.ts";
+import { hostProcessesAdvice } from "../daemon/host-processes-flag.ts";
+import type { KeepingFlags } from "../daemon/kept-flags.ts";
+import type { PublicPortsFlags } from "../daemon/public-ports-flag.ts";
+import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.ts";
+import { runtimeToFlags } from "../daemon/runtime-texts.ts";
+import { runCluster, type RunContext } from "./run-cluster.ts";
 
 /** Flags that `sagong init` and `sagong join --control-plane` share. */
 export interface MachineFlags

@@ -1,7 +1,7 @@
 import { typeCommand } from "@sagong/base/testing";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { alertsCommand } from "./alerts.js";
+import { alertsCommand } from "./alerts.ts";
 
 it("alertsCommand() prints the same rules for Prometheus and for the Prometheus Operator", async () => {
   const file = parse((await typeCommand(alertsCommand, [])).out) as unknown;

@@ -3,8 +3,8 @@ import { EXIT_OK, type Io } from "@sagong/base/terminal";
 import { RULE_GROUPS } from "@sagong/insight/alerts";
 import { Option } from "commander";
 import { stringify } from "yaml";
-import { createProgram, parseArguments } from "../command-line.js";
-import { printJson } from "../report-format.js";
+import { createProgram, parseArguments } from "../command-line.ts";
+import { printJson } from "../report-format.ts";
 
 const ABOUT = `
 The rules use metrics that Sagong's components serve. docs/operate/monitoring.md has the scrape configuration.

@@ -1,8 +1,8 @@
 /** `sagong apiserver`: the Kubernetes API on a Sagong or etcd store. */
 import { startApiServer } from "@sagong/apiserver";
 import type { Io } from "@sagong/base/terminal";
-import { readServerFlags } from "../apiserver/server-flags.js";
-import { runDaemon } from "../daemon/run-daemon.js";
+import { readServerFlags } from "../apiserver/server-flags.ts";
+import { runDaemon } from "../daemon/run-daemon.ts";
 
 export async function apiserverCommand(args: readonly string[], io: Io): Promise<number> {
   const commandLine = readServerFlags(args, { name: "sagong apiserver", io });

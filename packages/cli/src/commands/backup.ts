@@ -6,7 +6,7 @@ import { realClock } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
 import { readMachineRecord, saveBackup } from "@sagong/orchestrator/parts";
 import { Argument } from "commander";
-import { createProgram, parseArguments, runAndReportFailure } from "../command-line.js";
+import { createProgram, parseArguments, runAndReportFailure } from "../command-line.ts";
 
 const ABOUT = `
 The file of save-cluster contains the store with all secrets, so only its owner can read it.
@@ -38,7 +38,7 @@ const VOLUME_COMMANDS = [
 
 export async function backupCommand(args: readonly string[], io: Io): Promise<number> {
   const { run } = VOLUME_COMMANDS.find(({ name }) => name.split("|").includes(args[0] ?? "")) ?? {};
-  if (run) return (await import("../deploy/backup-commands.js"))[run](args.slice(1), io);
+  if (run) return (await import("../deploy/backup-commands.ts"))[run](args.slice(1), io);
   const commands = VOLUME_COMMANDS.map(({ name, about }) => `  ${name.padEnd(25)}${about}\n`);
   const program = createProgram("sagong backup", io)
     .description("Back up the cluster that runs on this machine, or the volumes of an app.")

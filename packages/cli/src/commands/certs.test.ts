@@ -6,7 +6,7 @@ import { VirtualClock } from "@sagong/base";
 import { typeCommand } from "@sagong/base/testing";
 import { makeStoreCertificates, openPki } from "@sagong/client/pki";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { certsCommand } from "./certs.js";
+import { certsCommand } from "./certs.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-certs-"));
 const place = `--cert-dir=${dir}`;

@@ -5,8 +5,8 @@ import { realClock } from "@sagong/base/real";
 import { formatReport, type Io, styleOf } from "@sagong/base/terminal";
 import { listCertificates, renewAuthority } from "@sagong/client/pki";
 import { Argument } from "commander";
-import { createProgram, parseArguments, runAndReportFailure } from "../command-line.js";
-import { printJson, type ReportFlags, reportFormatOption } from "../report-format.js";
+import { createProgram, parseArguments, runAndReportFailure } from "../command-line.ts";
+import { printJson, type ReportFlags, reportFormatOption } from "../report-format.ts";
 
 const ABOUT = `
 A running cluster renews all its certificates: a component's certificate a month before it expires, an authority

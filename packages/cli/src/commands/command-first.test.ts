@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { moveCommandToFront } from "./command-first.js";
+import { moveCommandToFront } from "./command-first.ts";
 
 describe("moveCommandToFront()", () => {
   it.each([

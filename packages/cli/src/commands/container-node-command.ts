@@ -24,8 +24,8 @@ import {
   waitForClusterReady,
   recordedMembers,
 } from "@sagong/orchestrator/parts";
-import { runForegroundCommand } from "../cluster/run-cluster.js";
-import { startCommand } from "./start.js";
+import { runForegroundCommand } from "../cluster/run-cluster.ts";
+import { startCommand } from "./start.ts";
 
 const STORE_FILES = ["ca.crt", "admin.crt", "admin.key"];
 

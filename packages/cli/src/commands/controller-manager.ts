@@ -22,8 +22,8 @@ import {
   parseFraction,
   parseWholeNumber,
   parseCommaList,
-} from "../command-line.js";
-import { controlLoopCommand } from "../daemon/api-client-daemon.js";
+} from "../command-line.ts";
+import { controlLoopCommand } from "../daemon/api-client-daemon.ts";
 
 /** Flag names of kube-controller-manager. */
 interface Flags {

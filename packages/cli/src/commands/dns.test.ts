@@ -1,6 +1,6 @@
 import { typeCommand } from "@sagong/base/testing";
 import { expect, it } from "vitest";
-import { dnsCommand } from "./dns.js";
+import { dnsCommand } from "./dns.ts";
 
 it.each([
   [["--listen=here:53"], "Expected an IP address, with or without a port"],

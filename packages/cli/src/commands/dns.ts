@@ -4,10 +4,10 @@ import type { LogLevel } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { DNS_DEFAULTS, startDns } from "@sagong/network/dns";
 import { InvalidArgumentError } from "commander";
-import { createProgram, parseIpAddress, logLevelOption, parseArguments } from "../command-line.js";
-import { runDaemon } from "../daemon/run-daemon.js";
-import { withApiClient } from "../daemon/with-api-client.js";
-import { listenOption, parseListenAddress } from "../listen-option.js";
+import { createProgram, parseIpAddress, logLevelOption, parseArguments } from "../command-line.ts";
+import { runDaemon } from "../daemon/run-daemon.ts";
+import { withApiClient } from "../daemon/with-api-client.ts";
+import { listenOption, parseListenAddress } from "../listen-option.ts";
 
 interface Flags {
   readonly kubeconfig: string;

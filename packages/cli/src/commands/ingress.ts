@@ -14,9 +14,9 @@ import {
   logLevelOption,
   parseArguments,
   parseWholeNumber,
-} from "../command-line.js";
-import { runDaemon } from "../daemon/run-daemon.js";
-import { withApiClient } from "../daemon/with-api-client.js";
+} from "../command-line.ts";
+import { runDaemon } from "../daemon/run-daemon.ts";
+import { withApiClient } from "../daemon/with-api-client.ts";
 
 interface Flags {
   readonly kubeconfig: string;

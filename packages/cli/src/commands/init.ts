@@ -7,9 +7,9 @@ import type { Io } from "@sagong/base/terminal";
 import { commandContext, openMachine, restoreMachine } from "@sagong/orchestrator/parts";
 import { installService } from "@sagong/orchestrator/service";
 import { Option } from "commander";
-import { apiServerArgOption } from "../apiserver/api-server-arg-option.js";
-import { parseApiServerArgs } from "../apiserver/api-server-args.js";
-import { runForegroundCommand } from "../cluster/run-cluster.js";
+import { apiServerArgOption } from "../apiserver/api-server-arg-option.ts";
+import { parseApiServerArgs } from "../apiserver/api-server-args.ts";
+import { runForegroundCommand } from "../cluster/run-cluster.ts";
 import {
   checkMachine,
   forceNewClusterOption,
@@ -20,14 +20,14 @@ import {
   saveChangedApiServerFlags,
   serviceOption,
   skipTokenPrintOption,
-} from "../cluster/run-machine.js";
-import { createProgram, parseIpAddress, parseArguments } from "../command-line.js";
-import { addBackupFlags } from "../daemon/backup-flags.js";
-import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.js";
-import { addForgetFlag, applyKeptFlags } from "../daemon/kept-flags.js";
-import { addProtectionFlags } from "../daemon/protection-flags.js";
-import { addPublicPortsFlags } from "../daemon/public-ports-flag.js";
-import { addNodeFlags, runtimeChoice } from "../daemon/runtime-flags.js";
+} from "../cluster/run-machine.ts";
+import { createProgram, parseIpAddress, parseArguments } from "../command-line.ts";
+import { addBackupFlags } from "../daemon/backup-flags.ts";
+import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.ts";
+import { addForgetFlag, applyKeptFlags } from "../daemon/kept-flags.ts";
+import { addProtectionFlags } from "../daemon/protection-flags.ts";
+import { addPublicPortsFlags } from "../daemon/public-ports-flag.ts";
+import { addNodeFlags, runtimeChoice } from "../daemon/runtime-flags.ts";
 
 interface Flags extends MachineFlags {
   readonly advertiseAddress?: string;

@@ -12,17 +12,17 @@ import {
   openMachine,
   readMachineRecord,
 } from "@sagong/orchestrator/parts";
-import { parseApiServerArgs } from "../apiserver/api-server-args.js";
-import { runForegroundCommand } from "../cluster/run-cluster.js";
+import { parseApiServerArgs } from "../apiserver/api-server-args.ts";
+import { runForegroundCommand } from "../cluster/run-cluster.ts";
 import {
   checkMachine,
   type MachineFlags,
   machineOptions,
   runMachine,
   saveChangedApiServerFlags,
-} from "../cluster/run-machine.js";
-import { mergeApiServerArgs } from "../daemon/kept-flags.js";
-import { runtimeChoice } from "../daemon/runtime-flags.js";
+} from "../cluster/run-machine.ts";
+import { mergeApiServerArgs } from "../daemon/kept-flags.ts";
+import { runtimeChoice } from "../daemon/runtime-flags.ts";
 
 export interface ControlPlaneFlags extends MachineFlags {
   readonly token?: string;

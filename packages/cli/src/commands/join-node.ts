@@ -46,10 +46,10 @@ import {
   updateProtection,
   waitForRelease,
 } from "@sagong/orchestrator/parts";
-import { hostProcessesAdvice } from "../daemon/host-processes-flag.js";
-import type { KeepingFlags } from "../daemon/kept-flags.js";
-import type { RunningDaemon, DaemonDependencies } from "../daemon/run-daemon.js";
-import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
+import { hostProcessesAdvice } from "../daemon/host-processes-flag.ts";
+import type { KeepingFlags } from "../daemon/kept-flags.ts";
+import type { RunningDaemon, DaemonDependencies } from "../daemon/run-daemon.ts";
+import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.ts";
 
 export interface NodeFlags extends RuntimeFlags, Protection, KeepingFlags {
   readonly token?: string;

@@ -1,6 +1,6 @@
 import { typeCommand } from "@sagong/base/testing";
 import { expect, it } from "vitest";
-import { joinCommand } from "./join.js";
+import { joinCommand } from "./join.ts";
 
 it("joinCommand() refuses a missing token file on a machine that has not joined", async () => {
   const words = ["--token-file=/nowhere/token", "--data-dir=/nowhere/data"];

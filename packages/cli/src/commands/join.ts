@@ -14,14 +14,14 @@ import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
 import { ClusterError, readMachineRecord } from "@sagong/orchestrator/parts";
 import { installService, isMachineFolder, SECRET_FLAGS } from "@sagong/orchestrator/service";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
-import { apiServerArgOption } from "../apiserver/api-server-arg-option.js";
-import { exitCodeOf, runForegroundCommand, printFindings } from "../cluster/run-cluster.js";
+import { apiServerArgOption } from "../apiserver/api-server-arg-option.ts";
+import { exitCodeOf, runForegroundCommand, printFindings } from "../cluster/run-cluster.ts";
 import {
   forceNewClusterOption,
   parseMachineName,
   serviceOption,
   skipTokenPrintOption,
-} from "../cluster/run-machine.js";
+} from "../cluster/run-machine.ts";
 import {
   createProgram,
   parseIpAddress,
@@ -29,17 +29,17 @@ import {
   parseArguments,
   parsePortNumber,
   parseCommaList,
-} from "../command-line.js";
-import { addBackupFlags } from "../daemon/backup-flags.js";
-import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.js";
-import { addForgetFlag, applyKeptFlags } from "../daemon/kept-flags.js";
-import { nodeHistoryOption } from "../daemon/kept-logs-flag.js";
-import { addProtectionFlags } from "../daemon/protection-flags.js";
-import { addPublicPortsFlags } from "../daemon/public-ports-flag.js";
-import { runDaemon } from "../daemon/run-daemon.js";
-import { addNodeFlags, runtimeChoice } from "../daemon/runtime-flags.js";
-import { type ControlPlaneFlags, joinControlPlane } from "./join-control-plane.js";
-import { type NodeFlags, runNode } from "./join-node.js";
+} from "../command-line.ts";
+import { addBackupFlags } from "../daemon/backup-flags.ts";
+import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.ts";
+import { addForgetFlag, applyKeptFlags } from "../daemon/kept-flags.ts";
+import { nodeHistoryOption } from "../daemon/kept-logs-flag.ts";
+import { addProtectionFlags } from "../daemon/protection-flags.ts";
+import { addPublicPortsFlags } from "../daemon/public-ports-flag.ts";
+import { runDaemon } from "../daemon/run-daemon.ts";
+import { addNodeFlags, runtimeChoice } from "../daemon/runtime-flags.ts";
+import { type ControlPlaneFlags, joinControlPlane } from "./join-control-plane.ts";
+import { type NodeFlags, runNode } from "./join-node.ts";
 
 interface Flags extends NodeFlags, ControlPlaneFlags {
   readonly discoveryTokenUnsafeSkipCaVerification: boolean;

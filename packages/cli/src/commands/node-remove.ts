@@ -1,8 +1,8 @@
 /** `sagong node remove`: permanently removes a machine from the cluster, whether it is running or lost. */
 import { askYesOrNo, canAsk, type Io } from "@sagong/base/terminal";
 import { removeMachine } from "@sagong/orchestrator/parts";
-import { runAdminCommand } from "../cluster/run-admin-command.js";
-import { createProgram, parseDurationFlag, parseArguments } from "../command-line.js";
+import { runAdminCommand } from "../cluster/run-admin-command.ts";
+import { createProgram, parseDurationFlag, parseArguments } from "../command-line.ts";
 
 interface Flags {
   readonly dataDir: string;

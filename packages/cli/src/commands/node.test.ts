@@ -1,6 +1,6 @@
 import { typeCommand } from "@sagong/base/testing";
 import { expect, it } from "vitest";
-import { nodeCommand } from "./node.js";
+import { nodeCommand } from "./node.ts";
 
 it.each(["10.0.0.1,10.0.0.2", "10.0.0.1,fd00::1,fd00::2"])(
   "nodeCommand() rejects --node-ip=%s: two addresses must differ in IP family",

@@ -38,11 +38,11 @@ import {
   parsePortNumber,
   parseWholeNumber,
   parseCommaList,
-} from "../command-line.js";
-import { nodeHistoryOption } from "../daemon/kept-logs-flag.js";
-import { type RunningDaemon, runDaemon, type DaemonDependencies } from "../daemon/run-daemon.js";
-import { addNodeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
-import { recordFlags } from "../flag-texts.js";
+} from "../command-line.ts";
+import { nodeHistoryOption } from "../daemon/kept-logs-flag.ts";
+import { type RunningDaemon, runDaemon, type DaemonDependencies } from "../daemon/run-daemon.ts";
+import { addNodeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.ts";
+import { recordFlags } from "../flag-texts.ts";
 
 interface Flags extends RuntimeFlags {
   readonly kubeconfig: string;
@@ -78,10 +78,10 @@ const LOOPBACK = "127.0.0.1";
 export async function nodeCommand(args: readonly string[], io: Io): Promise<number> {
   const [word, ...rest] = args;
   if (word === "remove") {
-    return (await import("./node-remove.js")).nodeRemoveCommand(rest, io);
+    return (await import("./node-remove.ts")).nodeRemoveCommand(rest, io);
   }
   if (word === "try-container") {
-    return (await import("../doctor/trial-command.js")).trialCommand(rest, io);
+    return (await import("../doctor/trial-command.ts")).trialCommand(rest, io);
   }
   const program = declareFlags(io);
   const flagTexts = recordFlags(program);

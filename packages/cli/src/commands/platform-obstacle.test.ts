@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { unsupportedPlatformError } from "./platform-obstacle.js";
+import { unsupportedPlatformError } from "./platform-obstacle.ts";
 
 it("unsupportedPlatformError() refers Windows users to WSL, only for commands that run pods", () => {
   expect(unsupportedPlatformError("dev", "win32")).toContain("wsl --install");

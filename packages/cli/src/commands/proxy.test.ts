@@ -1,6 +1,6 @@
 import { typeCommand } from "@sagong/base/testing";
 import { expect, it } from "vitest";
-import { proxyCommand } from "./proxy.js";
+import { proxyCommand } from "./proxy.ts";
 
 it.each([
   [["--proxy-mode=ipvs"], "Allowed choices are auto, nftables, userspace."],

@@ -22,10 +22,10 @@ import {
   parseArguments,
   runAndReportFailure,
   parseCommaList,
-} from "../command-line.js";
-import { runDaemon } from "../daemon/run-daemon.js";
-import { withApiClient } from "../daemon/with-api-client.js";
-import { recordFlags } from "../flag-texts.js";
+} from "../command-line.ts";
+import { runDaemon } from "../daemon/run-daemon.ts";
+import { withApiClient } from "../daemon/with-api-client.ts";
+import { recordFlags } from "../flag-texts.ts";
 
 interface Flags {
   readonly kubeconfig: string;

@@ -4,9 +4,9 @@ import type { SocketAddress } from "@sagong/api/meta";
 import type { LogLevel } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { defaultStoreFolder, startRegistry } from "@sagong/node/images";
-import { createProgram, logLevelOption, parseArguments } from "../command-line.js";
-import { runDaemon } from "../daemon/run-daemon.js";
-import { listenOption } from "../listen-option.js";
+import { createProgram, logLevelOption, parseArguments } from "../command-line.ts";
+import { runDaemon } from "../daemon/run-daemon.ts";
+import { listenOption } from "../listen-option.ts";
 
 interface Flags {
   readonly listen: SocketAddress;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withoutRestoreFlag } from "./restore-new-cluster.js";
+import { withoutRestoreFlag } from "./restore-new-cluster.ts";
 
 it.each([["--restore-from", "backup.db"], ["--restore-from=backup.db"]])(
   "withoutRestoreFlag() drops the restore flag, so that a backup is restored once: %s",

@@ -17,7 +17,7 @@ export async function restoreNewCluster(backup: string, claim: Claim, io: Io): P
     );
   }
   (await claimDataDir(claim))(); // Records the new cluster. The restore claims the folder itself.
-  const { kvCommand } = await import("../kv/kv-command.js"); // Only needed here.
+  const { kvCommand } = await import("../kv/kv-command.ts"); // Only needed here.
   const args = ["snapshot", "restore", backup, `--data-dir=${dataDir}`];
   if ((await kvCommand(args, io)) !== 0)
     throw new ClusterError(`Cannot start a cluster with the data of ${backup}`);

@@ -4,7 +4,7 @@ import type { Command } from "@sagong/base/terminal";
 import { startScheduler } from "@sagong/scheduler";
 import { loadSchedulerConfiguration, type SchedulerSettings } from "@sagong/scheduler/config";
 import { InvalidArgumentError } from "commander";
-import { controlLoopCommand } from "../daemon/api-client-daemon.js";
+import { controlLoopCommand } from "../daemon/api-client-daemon.ts";
 
 interface Flags {
   readonly identity: string;

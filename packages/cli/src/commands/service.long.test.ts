@@ -23,8 +23,8 @@ import {
   serviceFolder,
 } from "@sagong/orchestrator/service";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { runForegroundCommand } from "../cluster/run-cluster.js";
-import { uninstallCommand } from "./uninstall.js";
+import { runForegroundCommand } from "../cluster/run-cluster.ts";
+import { uninstallCommand } from "./uninstall.ts";
 
 let dir: string;
 let calls: string[];

@@ -1,6 +1,6 @@
 import { typeCommand } from "@sagong/base/testing";
 import { expect, it } from "vitest";
-import { startCommand } from "./start.js";
+import { startCommand } from "./start.ts";
 
 it.each([
   ["--runtime-config=x", "--runtime-config x: runtime-config invalid key x"],

@@ -46,10 +46,10 @@ import {
 } from "@sagong/orchestrator/parts";
 import type { Transport } from "@sagong/rpc";
 import { type Command as Program, Option } from "commander";
-import { apiServerArgOption } from "../apiserver/api-server-arg-option.js";
-import { emulatedVersionOption } from "../apiserver/emulated-version-option.js";
-import { type RunTiming, restartOnAddressChange } from "../cluster/follow-address.js";
-import { runForegroundCommand, runCluster } from "../cluster/run-cluster.js";
+import { apiServerArgOption } from "../apiserver/api-server-arg-option.ts";
+import { emulatedVersionOption } from "../apiserver/emulated-version-option.ts";
+import { type RunTiming, restartOnAddressChange } from "../cluster/follow-address.ts";
+import { runForegroundCommand, runCluster } from "../cluster/run-cluster.ts";
 import {
   createProgram,
   historyOption,
@@ -59,25 +59,25 @@ import {
   parseArguments,
   transportOption,
   parseWholeNumber,
-} from "../command-line.js";
-import type { OnDemandConsole } from "../console/on-demand-console.js";
-import { clusterFlags } from "../daemon/cluster-flags.js";
+} from "../command-line.ts";
+import type { OnDemandConsole } from "../console/on-demand-console.ts";
+import { clusterFlags } from "../daemon/cluster-flags.ts";
 import {
   addForgetFlag,
   applyKeptFlags,
   isKeptFlag,
   type KeepingFlags,
-} from "../daemon/kept-flags.js";
-import { addPublicPortsFlags, type PublicPortsFlags } from "../daemon/public-ports-flag.js";
-import { addNodeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
+} from "../daemon/kept-flags.ts";
+import { addPublicPortsFlags, type PublicPortsFlags } from "../daemon/public-ports-flag.ts";
+import { addNodeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.ts";
 import {
   addSimulatedNodesFlags,
   type SimulatedNodesFlags,
   simulatedNodesOf,
-} from "../daemon/simulated-nodes-flags.js";
-import { addContainerFlags } from "../in-container/container-flags.js";
-import { restoreNewCluster, withoutRestoreFlag } from "./restore-new-cluster.js";
-import { startSummary } from "./start-summary.js";
+} from "../daemon/simulated-nodes-flags.ts";
+import { addContainerFlags } from "../in-container/container-flags.ts";
+import { restoreNewCluster, withoutRestoreFlag } from "./restore-new-cluster.ts";
+import { startSummary } from "./start-summary.ts";
 
 interface Flags
   extends
@@ -144,7 +144,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
   const { experimentalTransport: transport, ...rest } = program.opts<Flags>();
   const apiServerArgs = rest.apiserverArg ?? [];
   const checks = needsComponentCode(rest)
-    ? await import("../cluster/component-flags.js")
+    ? await import("../cluster/component-flags.ts")
     : undefined;
   const apiServer = checks?.parseApiServerArgs(apiServerArgs, { command: "start", io });
   if (typeof apiServer === "number") return apiServer;
@@ -196,7 +196,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
   return runForegroundCommand({ command: "start", dataDir, start: wanted }, io, async () => {
     const container = chooseContainer(rest, dataDir);
     if (container) {
-      const { startInContainer } = await import("../in-container/start-in-container.js");
+      const { startInContainer } = await import("../in-container/start-in-container.ts");
       return startInContainer(
         { ...container, program, args, dataDir, members, portOffset, detach },
         io,
@@ -389,7 +389,7 @@ async function offerConsole(
   { io, progress }: CommandContext,
 ): Promise<OnDemandConsole | undefined> {
   if (!io.isTerminal) return undefined;
-  const { listenForConsole } = await import("../console/on-demand-console.js");
+  const { listenForConsole } = await import("../console/on-demand-console.ts");
   try {
     return await listenForConsole({ portOffset, kubeconfig }, io);
   } catch (error) {

@@ -3,8 +3,8 @@ import { resolve } from "node:path";
 import type { Io } from "@sagong/base/terminal";
 import { readContainerRecord } from "@sagong/orchestrator/in-container";
 import { clusterProcess, commandContext, stopCluster } from "@sagong/orchestrator/parts";
-import { runForegroundCommand } from "../cluster/run-cluster.js";
-import { clusterFolderOption, createProgram, parseArguments } from "../command-line.js";
+import { runForegroundCommand } from "../cluster/run-cluster.ts";
+import { clusterFolderOption, createProgram, parseArguments } from "../command-line.ts";
 
 export async function stopCommand(args: readonly string[], io: Io): Promise<number> {
   const program = createProgram("sagong stop", io)
@@ -18,7 +18,7 @@ export async function stopCommand(args: readonly string[], io: Io): Promise<numb
   const dataDir = resolve(program.opts<{ readonly dataDir: string }>().dataDir);
   return runForegroundCommand({ command: "stop", dataDir }, io, async () => {
     if (readContainerRecord(dataDir))
-      return (await import("../in-container/start-in-container.js")).stopInContainer(dataDir, io);
+      return (await import("../in-container/start-in-container.ts")).stopInContainer(dataDir, io);
     if (clusterProcess(dataDir) === undefined) {
       io.out(`No cluster runs in ${dataDir}.\n`);
       return;

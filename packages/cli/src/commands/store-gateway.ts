@@ -8,8 +8,8 @@ import {
   parseDurationFlag,
   logLevelOption,
   parseArguments,
-} from "../command-line.js";
-import { runDaemon } from "../daemon/run-daemon.js";
+} from "../command-line.ts";
+import { runDaemon } from "../daemon/run-daemon.ts";
 
 interface Flags {
   readonly listenAddr: GatewayAddress;

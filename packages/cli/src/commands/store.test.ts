@@ -1,7 +1,7 @@
 import type { Command } from "@sagong/base/terminal";
 import { typeCommand } from "@sagong/base/testing";
 import { describe, expect, it } from "vitest";
-import { storeCommand } from "./store.js";
+import { storeCommand } from "./store.ts";
 
 it.each([
   [["grpc-proxy", "start"], "sagong store gateway start"],

@@ -22,9 +22,9 @@ import {
   startStore,
   storeHelp,
 } from "@sagong/kv";
-import { openStoreLog, type StoreLog } from "../daemon/store-log.js";
-import { styleHelp } from "../display/style-help.js";
-import { COMMIT_WORDS } from "./version.js";
+import { openStoreLog, type StoreLog } from "../daemon/store-log.ts";
+import { styleHelp } from "../display/style-help.ts";
+import { COMMIT_WORDS } from "./version.ts";
 
 const NO_GRPC_PROXY =
   "grpc-proxy is not supported: connect clients to the members, or provide one address for all members with " +
@@ -35,7 +35,7 @@ const ETCD_DEFAULTS = { "log-format": "json" };
 
 export async function storeCommand(args: readonly string[], io: Io): Promise<number> {
   if (args[0] === "gateway") {
-    const { storeGatewayCommand } = await import("./store-gateway.js");
+    const { storeGatewayCommand } = await import("./store-gateway.ts");
     return await storeGatewayCommand(args.slice(1), io);
   }
   if (args[0] === "grpc-proxy") {

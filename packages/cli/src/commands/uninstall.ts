@@ -27,8 +27,8 @@ import {
   type ServiceDependencies,
   serviceFolder,
 } from "@sagong/orchestrator/service";
-import { runForegroundCommand } from "../cluster/run-cluster.js";
-import { createProgram, parseArguments } from "../command-line.js";
+import { runForegroundCommand } from "../cluster/run-cluster.ts";
+import { createProgram, parseArguments } from "../command-line.ts";
 
 interface Flags {
   readonly dataDir?: string;

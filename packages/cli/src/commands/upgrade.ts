@@ -4,10 +4,10 @@ import { EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
 import { type Protection, upgradeMachines } from "@sagong/orchestrator/parts";
 import { upgradeService } from "@sagong/orchestrator/service";
 import { Option } from "commander";
-import { runAdminCommand } from "../cluster/run-admin-command.js";
-import { runForegroundCommand } from "../cluster/run-cluster.js";
-import { createProgram, parseArguments } from "../command-line.js";
-import { addProtectionFlags } from "../daemon/protection-flags.js";
+import { runAdminCommand } from "../cluster/run-admin-command.ts";
+import { runForegroundCommand } from "../cluster/run-cluster.ts";
+import { createProgram, parseArguments } from "../command-line.ts";
+import { addProtectionFlags } from "../daemon/protection-flags.ts";
 
 interface Flags extends Protection {
   readonly dataDir: string;

@@ -8,9 +8,9 @@ import { keyIn, type ServerResource } from "@sagong/client/objects";
 import { findKubeconfig, kubeconfigPaths, RestConnection } from "@sagong/client/rest";
 import { openSession, type Session } from "@sagong/client/session";
 import { parse } from "yaml";
-import { parsePodTarget } from "../session/resource-arguments.js";
-import type { Candidate } from "./definitions.js";
-import type { Place } from "./read-place.js";
+import { parsePodTarget } from "../session/resource-arguments.ts";
+import type { Candidate } from "./definitions.ts";
+import type { Place } from "./read-place.ts";
 
 /** The shell is blocked for this time if the server does not answer. */
 const TIMEOUT_MS = 2_000;

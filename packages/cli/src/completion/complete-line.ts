@@ -1,10 +1,10 @@
 /** Decides what may follow the typed words. */
 import { CLUSTER_FOLDER, type Io } from "@sagong/base/terminal";
 import type { Option } from "commander";
-import { SHELLS } from "../shells.js";
-import type { Candidate } from "./definitions.js";
-import { type Place, readFlag, readPlace } from "./read-place.js";
-import type { TypedLine } from "./split-line.js";
+import { SHELLS } from "../shells.ts";
+import type { Candidate } from "./definitions.ts";
+import { type Place, readFlag, readPlace } from "./read-place.ts";
+import type { TypedLine } from "./split-line.ts";
 
 export interface Completion {
   /** Whole words that begin with the word at the cursor. */
@@ -65,7 +65,7 @@ async function offerValues(option: Option, place: Place, io: Io): Promise<Offer>
   const what = flags.endsWith("<node>") ? "--node" : long;
   if (what !== "--namespace" && what !== "--context" && what !== "--container" && what !== "--node")
     return [];
-  return (await import("./cluster-words.js")).offerFlagValues(what, place, io);
+  return (await import("./cluster-words.ts")).offerFlagValues(what, place, io);
 }
 
 async function offerOperands(place: Place, current: string, io: Io): Promise<Offer> {
@@ -75,9 +75,9 @@ async function offerOperands(place: Place, current: string, io: Io): Promise<Off
     return operands.length > 0 ? [] : SHELLS.map((value) => ({ value }));
   if (path[0] === "cp") return "files";
   if (/\b(?:TYPE|POD)\b|nodes \| pods/.test(usage) && !/^<command>|^\(--/.test(usage))
-    return (await import("./cluster-words.js")).offerObjects(place, current, io);
+    return (await import("./cluster-words.ts")).offerObjects(place, current, io);
   if (path.join(" ") === "node remove")
-    return (await import("./cluster-words.js")).offerFlagValues("--node", place, io);
+    return (await import("./cluster-words.ts")).offerFlagValues("--node", place, io);
   const argument = args[operands.length] ?? args.find(({ variadic }) => variadic);
   if (argument?.argChoices) return argument.argChoices.map((value) => ({ value }));
   if (argument?.name().startsWith("service")) return offerServices(place, io);

@@ -8,11 +8,11 @@ import {
   printError,
   styleOf,
 } from "@sagong/base/terminal";
-import { styleHelp } from "../display/style-help.js";
-import { SHELLS } from "../shells.js";
-import { completeLine } from "./complete-line.js";
-import { answerText, SCRIPTS } from "./shell-scripts.js";
-import { splitLine } from "./split-line.js";
+import { styleHelp } from "../display/style-help.ts";
+import { SHELLS } from "../shells.ts";
+import { completeLine } from "./complete-line.ts";
+import { answerText, SCRIPTS } from "./shell-scripts.ts";
+import { splitLine } from "./split-line.ts";
 
 export async function completionCommand(args: readonly string[], io: Io): Promise<number> {
   const [name = "", flag, line = "", replaced = ""] = args;

@@ -1,9 +1,9 @@
 /** Reads the flags, arguments and subcommands of a command from the parser that the command builds. */
 import type { Io } from "@sagong/base/terminal";
 import { type Argument, Option, type Command as Program } from "commander";
-import type { HelpListener } from "../command-line.js";
-import { COMMANDS } from "../commands.js";
-import { sagongHelp } from "../commands/help.js";
+import type { HelpListener } from "../command-line.ts";
+import { COMMANDS } from "../commands.ts";
+import { sagongHelp } from "../commands/help.ts";
 
 export interface Candidate {
   readonly value: string;

@@ -1,7 +1,7 @@
 /** Finds the command that the typed words name, and sorts the other words into flags and operands. */
 import type { Io } from "@sagong/base/terminal";
 import type { Option } from "commander";
-import { type Definition, readDefinition, rootDefinition } from "./definitions.js";
+import { type Definition, readDefinition, rootDefinition } from "./definitions.ts";
 
 export interface Place {
   readonly definition: Definition;

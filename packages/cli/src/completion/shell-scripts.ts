@@ -5,9 +5,9 @@
  * No script evaluates the answer.
  */
 import { escapeLine } from "@sagong/base";
-import type { Shell } from "../shells.js";
-import type { Completion } from "./complete-line.js";
-import { splitLine, type TypedLine } from "./split-line.js";
+import type { Shell } from "../shells.ts";
+import type { Completion } from "./complete-line.ts";
+import { splitLine, type TypedLine } from "./split-line.ts";
 
 export const SCRIPTS: Readonly<Record<Shell, string>> = {
   bash: `# bash completion for sagong

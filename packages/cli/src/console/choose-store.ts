@@ -9,12 +9,12 @@ import type { Io } from "@sagong/base/terminal";
 import { CommandError, type ConnectionFlags, type Session } from "@sagong/client/session";
 import type { StoreChoice } from "@sagong/console";
 import type { Option } from "commander";
-import { connectionOptions, credentialsOf } from "../kv/connection.js";
-import { KvError } from "../kv/kv-error.js";
-import { storeAccessIn } from "../kv/local-cluster.js";
-import { askPassword } from "../kv/password-prompt.js";
-import { StandardInput } from "../kv/standard-input.js";
-import { option } from "../session/kubectl-flags.js";
+import { connectionOptions, credentialsOf } from "../kv/connection.ts";
+import { KvError } from "../kv/kv-error.ts";
+import { storeAccessIn } from "../kv/local-cluster.ts";
+import { askPassword } from "../kv/password-prompt.ts";
+import { StandardInput } from "../kv/standard-input.ts";
+import { option } from "../session/kubectl-flags.ts";
 
 export interface StoreFlags {
   readonly endpoints?: string;

@@ -11,12 +11,12 @@ import {
   unexpectedArgumentsError,
 } from "@sagong/client/session";
 import { type ConsoleOptions, startConsole } from "@sagong/console";
-import { parsePortNumber } from "../command-line.js";
-import { option } from "../session/kubectl-flags.js";
-import { objectCommand } from "../session/session.js";
-import { checkStoreFlags, chooseStore, STORE_OPTIONS, type StoreFlags } from "./choose-store.js";
-import { FIRST_CODE } from "./on-demand-console.js";
-import { openBrowser } from "./open-browser.js";
+import { parsePortNumber } from "../command-line.ts";
+import { option } from "../session/kubectl-flags.ts";
+import { objectCommand } from "../session/session.ts";
+import { checkStoreFlags, chooseStore, STORE_OPTIONS, type StoreFlags } from "./choose-store.ts";
+import { FIRST_CODE } from "./on-demand-console.ts";
+import { openBrowser } from "./open-browser.ts";
 
 interface ConsoleFlags extends StoreFlags, Pick<ConnectionFlags, "kubeconfig" | "context"> {
   readonly port?: number;

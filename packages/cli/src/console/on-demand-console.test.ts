@@ -4,7 +4,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import type { Io } from "@sagong/base/terminal";
 import { expect, it, onTestFinished } from "vitest";
-import { listenForConsole } from "./on-demand-console.js";
+import { listenForConsole } from "./on-demand-console.ts";
 
 /** Stands in for `sagong console`: answers with its code, its arguments and its process id. */
 const PROGRAM = `

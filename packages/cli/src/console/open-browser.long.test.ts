@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { promisify } from "node:util";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { openBrowser } from "./open-browser.js";
+import { openBrowser } from "./open-browser.ts";
 
 it("openBrowser() gives the address only to its own user, and in no command line", async ({
   skip,

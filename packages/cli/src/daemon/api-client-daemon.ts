@@ -16,9 +16,9 @@ import {
 import { followCertificate } from "@sagong/client/pki";
 import { KubeconfigError } from "@sagong/client/rest";
 import type { Command as Program } from "commander";
-import { createProgram, logLevelOption, parseArguments, parsePortNumber } from "../command-line.js";
-import { recordFlags } from "../flag-texts.js";
-import { runDaemon } from "./run-daemon.js";
+import { createProgram, logLevelOption, parseArguments, parsePortNumber } from "../command-line.ts";
+import { recordFlags } from "../flag-texts.ts";
+import { runDaemon } from "./run-daemon.ts";
 
 export interface ControlLoop<Flags> {
   readonly name: string;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { scheduleOf } from "./backup-flags.js";
+import { scheduleOf } from "./backup-flags.ts";
 
 it("scheduleOf() changes only the given settings", () => {
   expect(scheduleOf({}, undefined)).toBeUndefined();

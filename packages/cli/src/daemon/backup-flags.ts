@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import type { BackupSchedule } from "@sagong/orchestrator/parts";
 import { SECRET_FLAGS } from "@sagong/orchestrator/service";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
-import { parseDurationFlag, parseWholeNumber } from "../command-line.js";
+import { parseDurationFlag, parseWholeNumber } from "../command-line.ts";
 
 export interface BackupFlags {
   readonly backupDir?: string;

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { claimDataDir, ignoredFlagsWarning, markReady } from "@sagong/orchestrator/parts";
 import { Command } from "commander";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { clusterFlags } from "./cluster-flags.js";
+import { clusterFlags } from "./cluster-flags.ts";
 
 let dataDir: string;
 let release: () => void;

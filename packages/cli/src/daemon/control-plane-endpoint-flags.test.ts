@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { expect, it } from "vitest";
-import { addEndpointFlags, endpointSettings } from "./control-plane-endpoint-flags.js";
+import { addEndpointFlags, endpointSettings } from "./control-plane-endpoint-flags.ts";
 
 function settingsWith(...words: readonly string[]): ReturnType<typeof endpointSettings> {
   const program = addEndpointFlags(new Command().exitOverride().configureOutput({ writeErr() {} }));

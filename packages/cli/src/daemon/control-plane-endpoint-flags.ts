@@ -2,7 +2,7 @@
 import { isIPv6 } from "node:net";
 import type { MachineSettings } from "@sagong/orchestrator/parts";
 import { type Command as Program, InvalidArgumentError } from "commander";
-import { parseCertificateNames, DNS_NAME } from "../command-line.js";
+import { parseCertificateNames, DNS_NAME } from "../command-line.ts";
 
 export interface EndpointFlags {
   readonly controlPlaneEndpoint?: string;

@@ -5,11 +5,11 @@ import { typeCommand } from "@sagong/base/testing";
 import { type KeptFlags, writeKeptFlags } from "@sagong/orchestrator/parts";
 import type { Command as Program } from "commander";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
-import { type HelpListener, parseArguments } from "../command-line.js";
-import { initCommand } from "../commands/init.js";
-import { joinCommand } from "../commands/join.js";
-import { startCommand } from "../commands/start.js";
-import { applyKeptFlags, isKeptFlag, type KeepingFlags } from "./kept-flags.js";
+import { type HelpListener, parseArguments } from "../command-line.ts";
+import { initCommand } from "../commands/init.ts";
+import { joinCommand } from "../commands/join.ts";
+import { startCommand } from "../commands/start.ts";
+import { applyKeptFlags, isKeptFlag, type KeepingFlags } from "./kept-flags.ts";
 
 const COMMANDS = { start: startCommand, init: initCommand, join: joinCommand };
 type Name = keyof typeof COMMANDS;

@@ -6,9 +6,9 @@ import { errorText } from "@sagong/base";
 import { EXIT_FAILURE, EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
 import { type KeptFlags, readBackupFlags, readKeptFlags } from "@sagong/orchestrator/parts";
 import type { Command as Program, Option } from "commander";
-import { parseCommaList } from "../command-line.js";
-import { protectNewMachine } from "./protection-flags.js";
-import { findRuntimeConflict } from "./runtime-flags.js";
+import { parseCommaList } from "../command-line.ts";
+import { protectNewMachine } from "./protection-flags.ts";
+import { findRuntimeConflict } from "./runtime-flags.ts";
 
 export interface KeepingFlags {
   /** The given and the earlier flags, which the start must store. Set by `applyKeptFlags()`. */

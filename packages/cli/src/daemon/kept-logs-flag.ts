@@ -1,7 +1,7 @@
 /** The flags for kept log lines, shared by the commands that start nodes. */
 import { parseQuantity, toWholeUnits } from "@sagong/api/meta";
 import { InvalidArgumentError, Option } from "commander";
-import { historyOption } from "../command-line.js";
+import { historyOption } from "../command-line.ts";
 
 /** A namespace gets a quarter of the total, which must hold a few runs. */
 const MIN_BYTES = 2 ** 20;

@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { onceQuiet } from "./once-quiet.js";
+import { onceQuiet } from "./once-quiet.ts";
 
 it("onceQuiet() waits while the process is busy, and then acts only once", () => {
   const clock = new VirtualClock();

@@ -11,7 +11,7 @@ import {
   type RegistrySettings,
 } from "@sagong/node/images";
 import { type Command as Program, InvalidArgumentError } from "commander";
-import { parseCommaList } from "../command-line.js";
+import { parseCommaList } from "../command-line.ts";
 
 export interface RegistryFlags {
   readonly mirror: readonly (readonly [registry: string, url: string])[];

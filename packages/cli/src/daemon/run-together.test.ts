@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Runnable, runTogether } from "./run-together.js";
+import { type Runnable, runTogether } from "./run-together.ts";
 
 describe("runTogether()", () => {
   /** A component that logs when it ends. It ends a few turns after it is told to stop. */

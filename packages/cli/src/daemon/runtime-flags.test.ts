@@ -1,8 +1,8 @@
 import { clusterLayout, componentsOf } from "@sagong/orchestrator/parts";
 import { Command } from "commander";
 import { expect, it } from "vitest";
-import { addRuntimeFlags, runtimeChoice } from "./runtime-flags.js";
-import { runtimeFromFlags, runtimeToFlags } from "./runtime-texts.js";
+import { addRuntimeFlags, runtimeChoice } from "./runtime-flags.ts";
+import { runtimeFromFlags, runtimeToFlags } from "./runtime-texts.ts";
 
 const parse = (args: readonly string[]) =>
   runtimeChoice(

@@ -6,14 +6,14 @@ import {
   type RequestedRuntime,
 } from "@sagong/node/runtime";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { hostProcessesOption } from "./host-processes-flag.js";
-import { keptLogsOption } from "./kept-logs-flag.js";
+import { hostProcessesOption } from "./host-processes-flag.ts";
+import { keptLogsOption } from "./kept-logs-flag.ts";
 import {
   addInsecureFlag,
   addMirrorFlag,
   type RegistryFlags,
   registrySettings,
-} from "./registry-flags.js";
+} from "./registry-flags.ts";
 
 export interface RuntimeFlags {
   readonly hostProcesses?: HostProcessPolicy;

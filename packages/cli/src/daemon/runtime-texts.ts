@@ -4,7 +4,7 @@
  */
 import type { RequestedRuntime } from "@sagong/node/runtime";
 import type { ClusterFlags } from "@sagong/orchestrator/parts";
-import { runtimeChoice, type RuntimeFlags } from "./runtime-flags.js";
+import { runtimeChoice, type RuntimeFlags } from "./runtime-flags.ts";
 
 /** Has the format of `clusterFlags()`, in which lists are comma-separated. */
 export function runtimeToFlags({

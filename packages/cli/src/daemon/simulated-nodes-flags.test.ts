@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { describe, expect, it } from "vitest";
-import { addSimulatedNodesFlags, simulatedNodesOf } from "./simulated-nodes-flags.js";
+import { addSimulatedNodesFlags, simulatedNodesOf } from "./simulated-nodes-flags.ts";
 
 function parse(line: string, recorded?: Parameters<typeof simulatedNodesOf>[1]): unknown {
   const program = new Command().exitOverride().configureOutput({ writeErr: () => {} });

@@ -2,7 +2,7 @@
 import type { Taint } from "@sagong/api/gen/core-v1";
 import type { ClusterOptions } from "@sagong/orchestrator/parts";
 import { type Command, InvalidArgumentError } from "commander";
-import { parseWholeNumber } from "../command-line.js";
+import { parseWholeNumber } from "../command-line.ts";
 
 type Settings = ClusterOptions["simulatedNodes"];
 

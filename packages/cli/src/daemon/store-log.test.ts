@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { openStoreLog } from "./store-log.js";
+import { openStoreLog } from "./store-log.ts";
 
 it("openStoreLog() writes each line to all outputs, in etcd's JSON format on request", async () => {
   const folder = await mkdtemp(join(tmpdir(), "sagong-store-log-"));

@@ -1,5 +1,5 @@
 import { type ConnectedClient, connectWithKubeconfig } from "@sagong/client";
-import type { RunningDaemon } from "./run-daemon.js";
+import type { RunningDaemon } from "./run-daemon.ts";
 
 /** Starts a daemon with a client of the API server, and closes the client after the daemon. */
 export async function withApiClient<

@@ -1,6 +1,6 @@
 /** The flags of `sagong deploy` that choose the cluster's certificate authority. */
 import type { Command as Program } from "commander";
-import { readPemFile } from "../command-line.js";
+import { readPemFile } from "../command-line.ts";
 
 export function addAcmeFlags(program: Program): Program {
   return program

@@ -46,10 +46,10 @@ import {
 } from "@sagong/base/terminal";
 import { CommandError, type Session, withSignal } from "@sagong/client/session";
 import type { Command as Program } from "commander";
-import { createProgram } from "../command-line.js";
-import { printJson, type ReportFlags, reportFormatOption } from "../report-format.js";
-import { addDeployedProjectFlags, addReleaseFlags } from "./release-flags.js";
-import { runWithAdvice } from "./run-with-advice.js";
+import { createProgram } from "../command-line.ts";
+import { printJson, type ReportFlags, reportFormatOption } from "../report-format.ts";
+import { addDeployedProjectFlags, addReleaseFlags } from "./release-flags.ts";
+import { runWithAdvice } from "./run-with-advice.ts";
 
 interface RestoreFlags extends ReleaseFlags {
   readonly server?: string;

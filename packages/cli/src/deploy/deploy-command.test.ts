@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { quoteIfNeeded } from "@sagong/base";
 import { typeCommand } from "@sagong/base/testing";
 import { expect, it, onTestFinished } from "vitest";
-import { deployCommand } from "./deploy-command.js";
-import { findMistypedVerb, findVerb } from "./find-verb.js";
+import { deployCommand } from "./deploy-command.ts";
+import { findMistypedVerb, findVerb } from "./find-verb.ts";
 
 it("advises a server before it builds, if there is no cluster", async () => {
   const folder = mkdtempSync(join(tmpdir(), "sagong-deploy-"));

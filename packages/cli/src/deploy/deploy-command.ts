@@ -11,12 +11,12 @@ import {
 import { type Command, EXIT_OK } from "@sagong/base/terminal";
 import { CommandError, withSignal } from "@sagong/client/session";
 import { Command as Program, Option } from "commander";
-import { createProgram } from "../command-line.js";
-import { collectUnsplit } from "../session/kubectl-flags.js";
-import { addAcmeFlags } from "./acme-flags.js";
-import { findMistypedVerb, findVerb, VERB_SUMMARIES } from "./find-verb.js";
-import { addReleaseFlags } from "./release-flags.js";
-import { runWithAdvice } from "./run-with-advice.js";
+import { createProgram } from "../command-line.ts";
+import { collectUnsplit } from "../session/kubectl-flags.ts";
+import { addAcmeFlags } from "./acme-flags.ts";
+import { findMistypedVerb, findVerb, VERB_SUMMARIES } from "./find-verb.ts";
+import { addReleaseFlags } from "./release-flags.ts";
+import { runWithAdvice } from "./run-with-advice.ts";
 
 const EXAMPLES = `
 Examples:
@@ -68,7 +68,7 @@ export const deployCommand: Command = async (args, io) => {
     Object.entries(VERB_SUMMARIES).map(([name, about]) => new Program(name).description(about));
   program.configureHelp({ ...program.configureHelp(), visibleCommands });
   const split = findVerb(args, program.options);
-  const verb = split && (await import("./deploy-verbs.js")).DEPLOY_VERBS[split.verb];
+  const verb = split && (await import("./deploy-verbs.ts")).DEPLOY_VERBS[split.verb];
   if (verb) return verb(split.args, io);
   return runWithAdvice({ program, args, io }, async (context) => {
     const [flags, servers] = [program.opts<DeployFlags>(), program.args];

@@ -19,17 +19,17 @@ import { TIMEOUT_MS } from "@sagong/apps/project";
 import { type Command, EXIT_OK, type Io, styleOf } from "@sagong/base/terminal";
 import { CommandError, type ConnectionFlags, withSignal } from "@sagong/client/session";
 import { Option, type Command as Program } from "commander";
-import { createProgram, parseDurationFlag } from "../command-line.js";
-import { execVerb } from "../dev/verbs/exec.js";
-import { logsVerb } from "../dev/verbs/logs.js";
-import { parseAndRun } from "../dev/verbs/project-flags.js";
-import { createPsProgram } from "../dev/verbs/ps.js";
-import { createRunProgram, oneOffRunOf } from "../dev/verbs/run.js";
-import type { VerbPlace } from "../dev/verbs/verb-place.js";
-import { addOptions } from "../session/kubectl-flags.js";
-import type { ObjectCommand } from "../session/session.js";
-import { addDeployedProjectFlags } from "./release-flags.js";
-import { runWithAdvice } from "./run-with-advice.js";
+import { createProgram, parseDurationFlag } from "../command-line.ts";
+import { execVerb } from "../dev/verbs/exec.ts";
+import { logsVerb } from "../dev/verbs/logs.ts";
+import { parseAndRun } from "../dev/verbs/project-flags.ts";
+import { createPsProgram } from "../dev/verbs/ps.ts";
+import { createRunProgram, oneOffRunOf } from "../dev/verbs/run.ts";
+import type { VerbPlace } from "../dev/verbs/verb-place.ts";
+import { addOptions } from "../session/kubectl-flags.ts";
+import type { ObjectCommand } from "../session/session.ts";
+import { addDeployedProjectFlags } from "./release-flags.ts";
+import { runWithAdvice } from "./run-with-advice.ts";
 
 export const DEPLOY_VERBS: Readonly<Record<string, Command>> = {
   ps: psVerb,
@@ -56,8 +56,8 @@ export const DEPLOY_VERBS: Readonly<Record<string, Command>> = {
     "<service=copies...>",
     "Change the number of copies until the next release, as in web=2.",
   ),
-  why: async (args, io) => reportVerb((await import("../objects/why.js")).WHY, args, io),
-  status: async (args, io) => reportVerb((await import("../objects/status.js")).STATUS, args, io),
+  why: async (args, io) => reportVerb((await import("../objects/why.ts")).WHY, args, io),
+  status: async (args, io) => reportVerb((await import("../objects/status.ts")).STATUS, args, io),
   tunnel: tunnelVerb,
 };
 

@@ -4,8 +4,8 @@ import { readServerList } from "@sagong/apps/deploy";
 import { defaultDataDir } from "@sagong/apps/project";
 import { CommandError } from "@sagong/client/session";
 import type { Option } from "commander";
-import { splitVerb } from "../dev/verbs/split-verb.js";
-import { similarCommand } from "../similar-command.js";
+import { splitVerb } from "../dev/verbs/split-verb.ts";
+import { similarCommand } from "../similar-command.ts";
 
 export const VERB_SUMMARIES: Readonly<Record<string, string>> = {
   ps: "list the services and their state",

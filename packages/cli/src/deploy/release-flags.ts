@@ -1,8 +1,8 @@
 /** The flags that all commands about a deployed project share. */
 import { TIMEOUT_MS } from "@sagong/apps/project";
 import { type Command as Program, InvalidArgumentError } from "commander";
-import { parseDurationFlag } from "../command-line.js";
-import { collectUnsplit } from "../session/kubectl-flags.js";
+import { parseDurationFlag } from "../command-line.ts";
+import { collectUnsplit } from "../session/kubectl-flags.ts";
 
 /** `taken` are short flags that have another meaning in this command. */
 export function addDeployedProjectFlags(program: Program, ...taken: readonly string[]): Program {

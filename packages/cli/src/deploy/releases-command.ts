@@ -18,10 +18,10 @@ import {
   styleOf,
 } from "@sagong/base/terminal";
 import { CommandError, withSignal } from "@sagong/client/session";
-import { createProgram, parseWholeNumber } from "../command-line.js";
-import { printJson, type ReportFlags, reportFormatOption } from "../report-format.js";
-import { addDeployedProjectFlags } from "./release-flags.js";
-import { runWithAdvice } from "./run-with-advice.js";
+import { createProgram, parseWholeNumber } from "../command-line.ts";
+import { printJson, type ReportFlags, reportFormatOption } from "../report-format.ts";
+import { addDeployedProjectFlags } from "./release-flags.ts";
+import { runWithAdvice } from "./run-with-advice.ts";
 
 const STATE_STYLES: Readonly<Record<string, StyleName>> = {
   live: "good",

@@ -1,9 +1,9 @@
 /** `sagong rollback`: restores an earlier release as a new one. */
 import { type ReleaseFlags, rollBack } from "@sagong/apps/deploy";
 import type { Command } from "@sagong/base/terminal";
-import { createProgram, parseWholeNumber } from "../command-line.js";
-import { addReleaseFlags } from "./release-flags.js";
-import { runWithAdvice } from "./run-with-advice.js";
+import { createProgram, parseWholeNumber } from "../command-line.ts";
+import { addReleaseFlags } from "./release-flags.ts";
+import { runWithAdvice } from "./run-with-advice.ts";
 
 export const rollbackCommand: Command = (args, io) => {
   const program = addReleaseFlags(createProgram("sagong rollback", io))

@@ -1,6 +1,6 @@
 import { completeAdvice, type DeployedProjectFlags } from "@sagong/apps/deploy";
 import type { Io } from "@sagong/base/terminal";
-import { parseAndRun } from "../dev/verbs/project-flags.js";
+import { parseAndRun } from "../dev/verbs/project-flags.ts";
 
 /** Like `parseAndRun()`. Each command that `work` prints with its own `io` gets the flags that choose the project. */
 export const runWithAdvice: typeof parseAndRun = ({ program, args, io }, work) => {

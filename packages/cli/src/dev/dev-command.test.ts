@@ -1,6 +1,6 @@
 import { typeCommand } from "@sagong/base/testing";
 import { expect, it } from "vitest";
-import { devCommand } from "./dev-command.js";
+import { devCommand } from "./dev-command.ts";
 
 it.each([
   ["kill worker", "kill", "sagong dev stop"],

@@ -1,10 +1,10 @@
 /** `sagong dev`: runs a folder's app on this machine during development. */
 import { EXIT_USAGE, type Io, printError, rewriteCommandHints } from "@sagong/base/terminal";
 import { Command as Program } from "commander";
-import { DEV_VERBS } from "./dev-verbs.js";
-import { MISSING_VERBS } from "./verbs/missing-verbs.js";
-import { splitVerb } from "./verbs/split-verb.js";
-import { upCommand, createUpProgram } from "./verbs/up.js";
+import { DEV_VERBS } from "./dev-verbs.ts";
+import { MISSING_VERBS } from "./verbs/missing-verbs.ts";
+import { splitVerb } from "./verbs/split-verb.ts";
+import { upCommand, createUpProgram } from "./verbs/up.ts";
 
 const EXAMPLES = `
 Examples:

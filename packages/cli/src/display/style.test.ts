@@ -6,7 +6,7 @@ import {
   withoutStyles,
 } from "@sagong/base/terminal";
 import { expect, it } from "vitest";
-import { StreamedTable } from "../objects/output/print-table.js";
+import { StreamedTable } from "../objects/output/print-table.ts";
 
 const { bad, good, strong } = COLOURED;
 

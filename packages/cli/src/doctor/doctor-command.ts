@@ -12,11 +12,11 @@ import {
   createProgram,
   parseArguments,
   parseWholeNumber,
-} from "../command-line.js";
-import { toArgumentParser } from "../daemon/registry-flags.js";
-import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
-import { runtimeFromFlags } from "../daemon/runtime-texts.js";
-import { type ReportFlags, reportFormatOption } from "../report-format.js";
+} from "../command-line.ts";
+import { toArgumentParser } from "../daemon/registry-flags.ts";
+import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.ts";
+import { runtimeFromFlags } from "../daemon/runtime-texts.ts";
+import { type ReportFlags, reportFormatOption } from "../report-format.ts";
 
 interface Flags extends RuntimeFlags, ReportFlags {
   readonly dataDir: string;

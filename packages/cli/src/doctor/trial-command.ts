@@ -5,7 +5,7 @@
 import { errorText } from "@sagong/base";
 import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
 import { tryContainer } from "@sagong/node";
-import { createDaemonDependencies } from "../daemon/run-daemon.js";
+import { createDaemonDependencies } from "../daemon/run-daemon.ts";
 
 export async function trialCommand([folder]: readonly string[], io: Io): Promise<number> {
   if (!folder?.startsWith("/")) {

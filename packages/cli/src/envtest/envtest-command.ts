@@ -6,14 +6,14 @@ import { shellQuoted } from "@sagong/base";
 import { backgroundClock } from "@sagong/base/real";
 import { EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
 import { type Command as Program, Option } from "commander";
-import { emulatedVersionOption } from "../apiserver/emulated-version-option.js";
+import { emulatedVersionOption } from "../apiserver/emulated-version-option.ts";
 import {
   createProgram,
   parseArguments,
   parseWholeNumber,
   runAndReportFailure,
-} from "../command-line.js";
-import { CONTROLLER_SETS, type EnvtestSettings } from "./envtest-settings.js";
+} from "../command-line.ts";
+import { CONTROLLER_SETS, type EnvtestSettings } from "./envtest-settings.ts";
 
 interface Flags extends EnvtestSettings {
   readonly program?: "etcd" | "kube-apiserver";
@@ -46,8 +46,8 @@ export async function envtestCommand(args: readonly string[], io: Io): Promise<n
     return runAndReportFailure("sagong envtest", io, () => printVariables(flags, io));
   const untilTestEnds = { ...io, signal: abortWithParent(io.signal, flags.parent) };
   if (flags.program === "etcd")
-    return (await import("./memory-store.js")).runEtcd(passed, untilTestEnds);
-  return (await import("./run-api-server.js")).runApiServer(passed, flags, untilTestEnds);
+    return (await import("./memory-store.ts")).runEtcd(passed, untilTestEnds);
+  return (await import("./run-api-server.ts")).runApiServer(passed, flags, untilTestEnds);
 }
 
 function declareFlags(io: Io): Program {
@@ -74,7 +74,7 @@ function declareFlags(io: Io): Program {
 }
 
 async function printVariables(settings: EnvtestSettings, io: Io): Promise<void> {
-  const { installScripts } = await import("./install-scripts.js");
+  const { installScripts } = await import("./install-scripts.ts");
   const folder = installScripts(settings, io);
   io.out(`export TEST_ASSET_ETCD=${shellQuoted(`${folder}/etcd`)}\n`);
   io.out(`export TEST_ASSET_KUBE_APISERVER=${shellQuoted(`${folder}/kube-apiserver`)}\n`);

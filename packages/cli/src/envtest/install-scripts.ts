@@ -7,8 +7,8 @@ import { mkdirSync, realpathSync, renameSync, statSync, writeFileSync } from "no
 import { dirname, isAbsolute, join } from "node:path";
 import { homeFolder } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
-import type { EnvtestSettings } from "./envtest-settings.js";
-import { scriptTexts } from "./script-texts.js";
+import type { EnvtestSettings } from "./envtest-settings.ts";
+import { scriptTexts } from "./script-texts.ts";
 
 const OWNER_ONLY = 0o700;
 const [GROUP_WRITES, OTHERS_WRITE, STICKY] = [0o020, 0o002, 0o1000];

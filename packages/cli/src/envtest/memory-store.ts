@@ -2,7 +2,7 @@
 import { randomSeed } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
 import { loadStoreConfig, memoryMemberDisk, type RunningStore, startStore } from "@sagong/kv";
-import { type DaemonDependencies, type RunningDaemon, runDaemon } from "../daemon/run-daemon.js";
+import { type DaemonDependencies, type RunningDaemon, runDaemon } from "../daemon/run-daemon.ts";
 
 export interface MemoryStore extends RunningDaemon, Pick<RunningStore, "memoryChannel"> {}
 

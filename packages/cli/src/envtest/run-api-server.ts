@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startApiServer, type StartApiServerOptions } from "@sagong/apiserver";
 import type { Io } from "@sagong/base/terminal";
-import { readServerFlags } from "../apiserver/server-flags.js";
-import { type DaemonDependencies, type RunningDaemon, runDaemon } from "../daemon/run-daemon.js";
-import type { EnvtestSettings } from "./envtest-settings.js";
-import { findFlagValue, normalizeGoFlags } from "./go-flags.js";
-import { startMemoryStore } from "./memory-store.js";
+import { readServerFlags } from "../apiserver/server-flags.ts";
+import { type DaemonDependencies, type RunningDaemon, runDaemon } from "../daemon/run-daemon.ts";
+import type { EnvtestSettings } from "./envtest-settings.ts";
+import { findFlagValue, normalizeGoFlags } from "./go-flags.ts";
+import { startMemoryStore } from "./memory-store.ts";
 
 /** Plug-ins that Sagong enables by default, but kube-apiserver does not. */
 const OWN_PLUGINS = ["NodeRestriction", "StartOrder"];
@@ -92,7 +92,7 @@ async function startParts(
     const api = await startApiServer(all, surroundings);
     parts.push(api);
     if (settings.controllers !== "none") {
-      const { startControllers } = await import("./start-controllers.js");
+      const { startControllers } = await import("./start-controllers.ts");
       parts.push(...(await startControllers(settings, { ...surroundings, api, options: all })));
     }
     return { lost: store?.lost, close };

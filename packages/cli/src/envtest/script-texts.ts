@@ -3,7 +3,7 @@
  * programs for it before every start. Pure.
  */
 import { shellQuoted } from "@sagong/base";
-import type { EnvtestSettings } from "./envtest-settings.js";
+import type { EnvtestSettings } from "./envtest-settings.ts";
 
 /**
  * The default `etcd`. envtest only waits for its /health, and the store runs in the API server's

@@ -5,8 +5,8 @@ import type { RunningApiServer, StartApiServerOptions } from "@sagong/apiserver"
 import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller";
 import { openServiceAccountKey } from "@sagong/client/pki";
 import { startCleanupControllers, startControllerManager } from "@sagong/controllers";
-import type { DaemonDependencies } from "../daemon/run-daemon.js";
-import type { EnvtestSettings } from "./envtest-settings.js";
+import type { DaemonDependencies } from "../daemon/run-daemon.ts";
+import type { EnvtestSettings } from "./envtest-settings.ts";
 
 interface Dependencies extends DaemonDependencies {
   readonly api: RunningApiServer;

@@ -12,9 +12,9 @@ import {
   shortDigest,
 } from "@sagong/node/images";
 import { InvalidArgumentError } from "commander";
-import { toArgumentParser } from "../daemon/registry-flags.js";
-import { findImages, imageSubcommand } from "./run-image-command.js";
-import { splitCommand } from "./split-command.js";
+import { toArgumentParser } from "../daemon/registry-flags.ts";
+import { findImages, imageSubcommand } from "./run-image-command.ts";
+import { splitCommand } from "./split-command.ts";
 
 interface Flags {
   readonly from?: string;

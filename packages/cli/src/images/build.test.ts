@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type CommandResult, typeCommand } from "@sagong/base/testing";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { imageCommand } from "./image-command.js";
+import { imageCommand } from "./image-command.ts";
 
 let dir = "";
 

@@ -22,9 +22,9 @@ import {
 } from "@sagong/node/images";
 import { readContainerRecord } from "@sagong/orchestrator/in-container";
 import { Option } from "commander";
-import { toArgumentParser } from "../daemon/registry-flags.js";
-import { collectUnsplit } from "../session/kubectl-flags.js";
-import { imageSubcommand } from "./run-image-command.js";
+import { toArgumentParser } from "../daemon/registry-flags.ts";
+import { collectUnsplit } from "../session/kubectl-flags.ts";
+import { imageSubcommand } from "./run-image-command.ts";
 
 interface Flags {
   readonly tag: readonly string[];

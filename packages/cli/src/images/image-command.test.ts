@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type CommandResult, typeCommand } from "@sagong/base/testing";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { imageCommand } from "./image-command.js";
-import { PullDisplay } from "./pull-display.js";
+import { imageCommand } from "./image-command.ts";
+import { PullDisplay } from "./pull-display.ts";
 
 function createMachine(): {
   readonly dir: string;

@@ -1,14 +1,14 @@
 /** `sagong image`: manages images on this machine, with the command names of docker and ctr. */
 import type { Io } from "@sagong/base/terminal";
-import { type CommandGroup, runCommandGroup } from "../command-group.js";
-import { buildCommand } from "./build.js";
-import { buildFromFolderCommand } from "./build-from-folder.js";
-import { listCommand } from "./list.js";
-import { loadCommand, saveCommand } from "./load-and-save.js";
-import { pullCommand } from "./pull.js";
-import { pushCommand } from "./push.js";
-import { pruneCommand, removeCommand } from "./remove.js";
-import { unpackCommand } from "./unpack.js";
+import { type CommandGroup, runCommandGroup } from "../command-group.ts";
+import { buildCommand } from "./build.ts";
+import { buildFromFolderCommand } from "./build-from-folder.ts";
+import { listCommand } from "./list.ts";
+import { loadCommand, saveCommand } from "./load-and-save.ts";
+import { pullCommand } from "./pull.ts";
+import { pushCommand } from "./push.ts";
+import { pruneCommand, removeCommand } from "./remove.ts";
+import { unpackCommand } from "./unpack.ts";
 
 const SUBCOMMANDS: CommandGroup["subcommands"] = {
   ls: { run: listCommand, about: "list the images on this machine" },

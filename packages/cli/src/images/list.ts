@@ -11,8 +11,8 @@ import {
   platformText,
   shortDigest,
 } from "@sagong/node/images";
-import { printJson, type ReportFlags, reportFormatOption } from "../report-format.js";
-import { type ImageSession, imageSubcommand } from "./run-image-command.js";
+import { printJson, type ReportFlags, reportFormatOption } from "../report-format.ts";
+import { type ImageSession, imageSubcommand } from "./run-image-command.ts";
 
 interface Flags extends ReportFlags {
   readonly quiet?: boolean;

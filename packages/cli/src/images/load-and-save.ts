@@ -13,7 +13,7 @@ import {
   type NamedImage,
   saveArchive,
 } from "@sagong/node/images";
-import { findImages, imageSubcommand } from "./run-image-command.js";
+import { findImages, imageSubcommand } from "./run-image-command.ts";
 
 const READ_BYTES = 1024 * 1024;
 

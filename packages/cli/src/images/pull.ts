@@ -7,9 +7,9 @@ import {
   toArgumentParser,
   registryAccess,
   type RegistryFlags,
-} from "../daemon/registry-flags.js";
-import { PullDisplay } from "./pull-display.js";
-import { imageSubcommand } from "./run-image-command.js";
+} from "../daemon/registry-flags.ts";
+import { PullDisplay } from "./pull-display.ts";
+import { imageSubcommand } from "./run-image-command.ts";
 
 interface Flags extends RegistryFlags {
   readonly platform?: Platform;

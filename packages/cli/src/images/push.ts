@@ -2,8 +2,8 @@
 import { humanBytes } from "@sagong/base";
 import type { Command } from "@sagong/base/terminal";
 import { pushImage, shortDigest } from "@sagong/node/images";
-import { addAccessFlags, registryAccess, type RegistryFlags } from "../daemon/registry-flags.js";
-import { findImages, imageSubcommand } from "./run-image-command.js";
+import { addAccessFlags, registryAccess, type RegistryFlags } from "../daemon/registry-flags.ts";
+import { findImages, imageSubcommand } from "./run-image-command.ts";
 
 export const pushCommand: Command = imageSubcommand<Omit<RegistryFlags, "mirror">>({
   name: "push",

@@ -4,7 +4,7 @@ import { humanBytes } from "@sagong/base";
 import type { Command } from "@sagong/base/terminal";
 import { familiarName, type NamedImage } from "@sagong/node/images";
 import { InvalidArgumentError } from "commander";
-import { findImages, imageSubcommand } from "./run-image-command.js";
+import { findImages, imageSubcommand } from "./run-image-command.ts";
 
 export const removeCommand: Command = imageSubcommand({
   name: "rm",

@@ -10,8 +10,8 @@ import {
   referenceText,
 } from "@sagong/node/images";
 import type { Command as Program } from "commander";
-import { createProgram, parseArguments } from "../command-line.js";
-import { createDaemonDependencies } from "../daemon/run-daemon.js";
+import { createProgram, parseArguments } from "../command-line.ts";
+import { createDaemonDependencies } from "../daemon/run-daemon.ts";
 
 export interface ImageSession {
   readonly store: ImageStore;

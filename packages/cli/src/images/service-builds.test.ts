@@ -24,7 +24,7 @@ import { typeCommand } from "@sagong/base/testing";
 import { importFiles } from "@sagong/compose";
 import { ImageStore } from "@sagong/node/images";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
-import { imageCommand } from "./image-command.js";
+import { imageCommand } from "./image-command.ts";
 
 let dir = "";
 /** Lines that the last round has printed. */

@@ -4,8 +4,8 @@
  */
 import type { Command } from "@sagong/base/terminal";
 import { hostPlatform, parsePlatform, type Platform, unpackImage } from "@sagong/node/images";
-import { toArgumentParser } from "../daemon/registry-flags.js";
-import { findImages, imageSubcommand } from "./run-image-command.js";
+import { toArgumentParser } from "../daemon/registry-flags.ts";
+import { findImages, imageSubcommand } from "./run-image-command.ts";
 
 export const unpackCommand: Command = imageSubcommand<{
   readonly platform?: Platform;

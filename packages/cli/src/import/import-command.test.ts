@@ -13,7 +13,7 @@ import { IS_WINDOWS } from "@sagong/base/real";
 import { fileURLToPath } from "node:url";
 import { type CommandResult, typeCommand } from "@sagong/base/testing";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { importCommand } from "./import-command.js";
+import { importCommand } from "./import-command.ts";
 
 function createProject(files: Readonly<Record<string, string | Uint8Array>>): {
   readonly dir: string;

@@ -13,8 +13,8 @@ import {
 import { readStream, replaceFile } from "@sagong/base/real";
 import { EXIT_FAILURE, EXIT_OK, type Io, printError } from "@sagong/base/terminal";
 import { ImportError, importFiles, type ManifestFile } from "@sagong/compose";
-import { createProgram, parseArguments } from "../command-line.js";
-import { addOptions, collectUnsplit, switchOption } from "../session/kubectl-flags.js";
+import { createProgram, parseArguments } from "../command-line.ts";
+import { addOptions, collectUnsplit, switchOption } from "../session/kubectl-flags.ts";
 
 interface ImportFlags {
   readonly output?: string;

@@ -5,7 +5,7 @@ import { diskFiles, findApplyErrors, manifestText, prepareForReapply } from "@sa
 import { parseManifests } from "@sagong/client/objects";
 import { importFiles } from "@sagong/compose";
 import { expect, it, onTestFinished } from "vitest";
-import { writeOddProject } from "../testing/odd-projects.js";
+import { writeOddProject } from "../testing/odd-projects.ts";
 
 /** `npm run verify -- import-projects --generated N` tries more projects, and also uses kubectl. */
 const PROJECTS = 20;

@@ -6,8 +6,8 @@ import type { Command } from "@sagong/base/terminal";
 import { type CommandResult, typeCommand } from "@sagong/base/testing";
 import { readContainerRecord } from "@sagong/orchestrator/in-container";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { startCommand } from "../commands/start.js";
-import { stopCommand } from "../commands/stop.js";
+import { startCommand } from "../commands/start.ts";
+import { stopCommand } from "../commands/stop.ts";
 
 const ACCESS = {
   members: 1,

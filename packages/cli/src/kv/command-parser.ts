@@ -4,10 +4,10 @@
  */
 import { type Io, styleOf } from "@sagong/base/terminal";
 import { type AddHelpTextContext, Command as Program, CommanderError } from "commander";
-import type { HelpListener } from "../command-line.js";
-import { styleHelp } from "../display/style-help.js";
-import { optionDescription } from "../option-description.js";
-import { KV_EXIT, KvError } from "./kv-error.js";
+import type { HelpListener } from "../command-line.ts";
+import { styleHelp } from "../display/style-help.ts";
+import { optionDescription } from "../option-description.ts";
+import { KV_EXIT, KvError } from "./kv-error.ts";
 
 export type ProgramOutput = Pick<Io, "out" | "err" | "columns" | "style"> & HelpListener;
 

@@ -2,8 +2,8 @@
 import { readFile } from "node:fs/promises";
 import { errorText, parseDurationMs } from "@sagong/base";
 import type { Credentials, EtcdClientOptions } from "@sagong/kv/client";
-import type { GlobalFlags } from "./global-flags.js";
-import { KV_EXIT, KvError, refuseArguments } from "./kv-error.js";
+import type { GlobalFlags } from "./global-flags.ts";
+import { KV_EXIT, KvError, refuseArguments } from "./kv-error.ts";
 
 /** Flags for the queried store, or for the target store of `make-mirror`. */
 export interface ConnectionFlags {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { discoverEndpoints } from "./endpoint-discovery.js";
+import { discoverEndpoints } from "./endpoint-discovery.ts";
 
 const records = { priority: 0, weight: 0 };
 

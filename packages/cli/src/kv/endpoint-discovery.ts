@@ -6,7 +6,7 @@
 import type { SrvRecord } from "node:dns";
 import { resolveSrv } from "node:dns/promises";
 import { errorText } from "@sagong/base";
-import { KV_EXIT, KvError } from "./kv-error.js";
+import { KV_EXIT, KvError } from "./kv-error.ts";
 
 export interface Discovery {
   readonly domain: string;

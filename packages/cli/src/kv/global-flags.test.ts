@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { describe, expect, it } from "vitest";
-import { addGlobalFlags, normalizeArguments } from "./global-flags.js";
+import { addGlobalFlags, normalizeArguments } from "./global-flags.ts";
 
 function createTestProgram(): Command {
   const all = addGlobalFlags(new Command());

@@ -5,8 +5,8 @@
  */
 import { parseGoBoolean } from "@sagong/base";
 import { type Command as Program, Option } from "commander";
-import { valuesOption } from "../option-description.js";
-import { KV_EXIT, KvError } from "./kv-error.js";
+import { valuesOption } from "../option-description.ts";
+import { KV_EXIT, KvError } from "./kv-error.ts";
 
 const FORMATS = ["simple", "json", "table", "fields", "protobuf"];
 

@@ -7,39 +7,39 @@ import { type Io, printError } from "@sagong/base/terminal";
 import { isEtcdError } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import type { Command as Program } from "commander";
-import { createProgram, runProgram } from "./command-parser.js";
-import { addAboutCommands } from "./commands/about.js";
-import { addAuthCommands } from "./commands/auth.js";
-import { addBackupCommand } from "./commands/backup.js";
-import { addCheckCommands } from "./commands/check.js";
-import { addCompactionCommand } from "./commands/compaction.js";
-import { addConcurrencyCommands } from "./commands/concurrency.js";
-import { addDelCommand } from "./commands/del.js";
-import { addEndpointCommands } from "./commands/endpoint.js";
-import { addFollowCommands } from "./commands/follow.js";
-import { addGetCommand } from "./commands/get.js";
-import { makeCommandGroup } from "./commands/group.js";
-import { addLeaseCommands } from "./commands/lease.js";
-import { addMaintenanceCommands } from "./commands/maintenance.js";
-import { addMakeMirrorCommand } from "./commands/make-mirror.js";
-import { addMemberCommands } from "./commands/member.js";
-import { addMigrateCommand } from "./commands/migrate.js";
-import { addPutCommand } from "./commands/put.js";
-import { addRoleCommands } from "./commands/role.js";
-import { addSnapshotCommands } from "./commands/snapshot.js";
-import { addTxnCommand } from "./commands/txn.js";
-import { addUserCommands } from "./commands/user.js";
-import { addWatchCommand } from "./commands/watch.js";
-import { errorMessage } from "./error-message.js";
-import { addGlobalFlags, type GlobalFlags, normalizeArguments } from "./global-flags.js";
-import { KV_EXIT, KvError } from "./kv-error.js";
+import { createProgram, runProgram } from "./command-parser.ts";
+import { addAboutCommands } from "./commands/about.ts";
+import { addAuthCommands } from "./commands/auth.ts";
+import { addBackupCommand } from "./commands/backup.ts";
+import { addCheckCommands } from "./commands/check.ts";
+import { addCompactionCommand } from "./commands/compaction.ts";
+import { addConcurrencyCommands } from "./commands/concurrency.ts";
+import { addDelCommand } from "./commands/del.ts";
+import { addEndpointCommands } from "./commands/endpoint.ts";
+import { addFollowCommands } from "./commands/follow.ts";
+import { addGetCommand } from "./commands/get.ts";
+import { makeCommandGroup } from "./commands/group.ts";
+import { addLeaseCommands } from "./commands/lease.ts";
+import { addMaintenanceCommands } from "./commands/maintenance.ts";
+import { addMakeMirrorCommand } from "./commands/make-mirror.ts";
+import { addMemberCommands } from "./commands/member.ts";
+import { addMigrateCommand } from "./commands/migrate.ts";
+import { addPutCommand } from "./commands/put.ts";
+import { addRoleCommands } from "./commands/role.ts";
+import { addSnapshotCommands } from "./commands/snapshot.ts";
+import { addTxnCommand } from "./commands/txn.ts";
+import { addUserCommands } from "./commands/user.ts";
+import { addWatchCommand } from "./commands/watch.ts";
+import { errorMessage } from "./error-message.ts";
+import { addGlobalFlags, type GlobalFlags, normalizeArguments } from "./global-flags.ts";
+import { KV_EXIT, KvError } from "./kv-error.ts";
 import {
   clusterEnvironment,
   clusterHint,
   type Environment,
   hasEndpointsFlag,
-} from "./local-cluster.js";
-import { Session, type WithSession } from "./session.js";
+} from "./local-cluster.ts";
+import { Session, type WithSession } from "./session.ts";
 
 export async function kvCommand(args: readonly string[], io: Io): Promise<number> {
   const cluster = clusterEnvironment(args, io.env);

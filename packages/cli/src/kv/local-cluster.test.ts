@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { StatusCode } from "@sagong/rpc";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { clusterEnvironment, clusterHint, wholeStoreAccess } from "./local-cluster.js";
+import { clusterEnvironment, clusterHint, wholeStoreAccess } from "./local-cluster.ts";
 
 describe("clusterEnvironment()", () => {
   it("does not change endpoints that the caller has set", () => {

@@ -11,7 +11,7 @@ import {
   type RequestOp,
   type EtcdClient,
 } from "@sagong/kv/client";
-import { prefixRange } from "./requests/key-range.js";
+import { prefixRange } from "./requests/key-range.ts";
 
 export interface MirrorSpec {
   readonly prefix: string;

@@ -1,6 +1,6 @@
 /** Reads passwords at a terminal without showing them. */
-import { KV_EXIT, KvError, refuseArguments } from "./kv-error.js";
-import type { Session } from "./session.js";
+import { KV_EXIT, KvError, refuseArguments } from "./kv-error.ts";
+import type { Session } from "./session.ts";
 
 type Prompt = Pick<Session, "io" | "input">;
 

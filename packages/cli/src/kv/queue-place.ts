@@ -5,8 +5,8 @@
  */
 import { TaskGroup } from "@sagong/base";
 import { isEtcdError, Queue, type RangeResponse } from "@sagong/kv/client";
-import { KV_EXIT, KvError } from "./kv-error.js";
-import type { Session } from "./session.js";
+import { KV_EXIT, KvError } from "./kv-error.ts";
+import type { Session } from "./session.ts";
 
 export interface QueueHead {
   readonly key: Uint8Array;

@@ -3,8 +3,8 @@ import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import { encodeUtf8 } from "@sagong/base";
 import { EXEMPT } from "@sagong/base/terminal";
-import type { Session } from "./session.js";
-import { quote } from "./text/quote.js";
+import type { Session } from "./session.ts";
+import { quote } from "./text/quote.ts";
 
 export interface Failure {
   /** Error text in Go's format: `exit status 3`. */

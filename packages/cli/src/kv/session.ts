@@ -20,17 +20,17 @@ import {
   credentialsOf,
   parseDurationFlag,
   timeoutsOf,
-} from "./connection.js";
-import { discoverEndpoints } from "./endpoint-discovery.js";
-import { errorMessage } from "./error-message.js";
-import type { GlobalFlags } from "./global-flags.js";
-import { KV_EXIT, KvError, refuseArguments } from "./kv-error.js";
-import { WHOLE_STORE_HINT, type WholeStoreAccess, wholeStoreAccess } from "./local-cluster.js";
-import { askPassword } from "./password-prompt.js";
-import { parseOutputFormat, type OutputFormat, choosePrinter } from "./printers/choose-printer.js";
-import type { Pieces, Results } from "./printers/results.js";
-import { StandardInput } from "./standard-input.js";
-import { parseIntegerFlag } from "./text/integer.js";
+} from "./connection.ts";
+import { discoverEndpoints } from "./endpoint-discovery.ts";
+import { errorMessage } from "./error-message.ts";
+import type { GlobalFlags } from "./global-flags.ts";
+import { KV_EXIT, KvError, refuseArguments } from "./kv-error.ts";
+import { WHOLE_STORE_HINT, type WholeStoreAccess, wholeStoreAccess } from "./local-cluster.ts";
+import { askPassword } from "./password-prompt.ts";
+import { parseOutputFormat, type OutputFormat, choosePrinter } from "./printers/choose-printer.ts";
+import type { Pieces, Results } from "./printers/results.ts";
+import { StandardInput } from "./standard-input.ts";
+import { parseIntegerFlag } from "./text/integer.ts";
 
 /** Creates a session, runs `action` with it, and closes it. */
 export type WithSession = (action: (session: Session) => Promise<void>) => Promise<void>;

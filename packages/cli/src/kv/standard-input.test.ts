@@ -1,6 +1,6 @@
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { StandardInput } from "./standard-input.js";
+import { StandardInput } from "./standard-input.ts";
 
 async function* chunks(...texts: string[]): AsyncGenerator<Uint8Array> {
   for (const text of texts) yield await Promise.resolve(encodeUtf8(text));

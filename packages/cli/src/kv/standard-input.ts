@@ -1,7 +1,7 @@
 /** Reads standard input for `sagong kv`: completely, by line or by character, until aborted. */
 import { concatBytes, decodeUtf8, encodeUtf8, untilAborted } from "@sagong/base";
-import { KV_EXIT, KvError } from "./kv-error.js";
-import { toByteString } from "./text/byte-string.js";
+import { KV_EXIT, KvError } from "./kv-error.ts";
+import { toByteString } from "./text/byte-string.ts";
 
 /** Maximum size of a value or line. Larger than the request limit of any store. */
 const INPUT_BYTES_MAX = 64 * 1024 ** 2;

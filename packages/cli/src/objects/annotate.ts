@@ -1,6 +1,6 @@
 /** `sagong annotate`: changes annotations of objects. */
 import type { Command } from "@sagong/base/terminal";
-import { metadataCommand } from "./metadata/change-metadata.js";
+import { metadataCommand } from "./metadata/change-metadata.ts";
 
 export const annotateCommand: Command = metadataCommand({
   name: "annotate",

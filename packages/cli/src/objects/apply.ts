@@ -12,7 +12,7 @@ import {
   formatObjectName,
 } from "@sagong/client/objects";
 import { type Command, styleOf } from "@sagong/base/terminal";
-import { collectErrors } from "./choose-objects.js";
+import { collectErrors } from "./choose-objects.ts";
 import {
   CommandError,
   type FileFlags,
@@ -21,13 +21,13 @@ import {
   type Session,
   throwAll,
 } from "@sagong/client/session";
-import { parseResultFormat } from "./output/output-format.js";
-import { type FoundObject, printObjects } from "./output/print-objects.js";
-import * as common from "../session/common-options.js";
-import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
-import { option, switchOption } from "../session/kubectl-flags.js";
-import { valuesOption } from "../option-description.js";
-import { objectCommand } from "../session/session.js";
+import { parseResultFormat } from "./output/output-format.ts";
+import { type FoundObject, printObjects } from "./output/print-objects.ts";
+import * as common from "../session/common-options.ts";
+import { dryRunSuffix, parseDryRun } from "../session/dry-run.ts";
+import { option, switchOption } from "../session/kubectl-flags.ts";
+import { valuesOption } from "../option-description.ts";
+import { objectCommand } from "../session/session.ts";
 
 interface ApplyFlags extends FileFlags {
   readonly output?: string;

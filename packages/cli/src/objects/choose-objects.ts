@@ -9,7 +9,7 @@ import {
   type Session,
   throwAll,
 } from "@sagong/client/session";
-import { parseTargets } from "../session/resource-arguments.js";
+import { parseTargets } from "../session/resource-arguments.ts";
 
 export interface SelectionFlags extends FileFlags {
   readonly selector?: string;

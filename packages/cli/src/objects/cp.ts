@@ -7,10 +7,10 @@ import { basename, dirname, join, posix, resolve } from "node:path";
 import { PassThrough } from "node:stream";
 import { execInPod, findLogSources, type LogSource } from "@sagong/client/objects";
 import type { Command } from "@sagong/base/terminal";
-import * as common from "../session/common-options.js";
+import * as common from "../session/common-options.ts";
 import { CommandError, type Session } from "@sagong/client/session";
-import { parsePodTarget } from "../session/resource-arguments.js";
-import { objectCommand } from "../session/session.js";
+import { parsePodTarget } from "../session/resource-arguments.ts";
+import { objectCommand } from "../session/session.ts";
 
 interface CpFlags {
   readonly container?: string;

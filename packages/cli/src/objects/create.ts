@@ -6,7 +6,7 @@ import {
   manifestTarget,
   formatObjectName,
 } from "@sagong/client/objects";
-import { createProgram, showCommands } from "../command-line.js";
+import { createProgram, showCommands } from "../command-line.ts";
 import {
   type Command,
   EXIT_FAILURE,
@@ -15,13 +15,13 @@ import {
   printError,
   styleOf,
 } from "@sagong/base/terminal";
-import { collectErrors } from "./choose-objects.js";
+import { collectErrors } from "./choose-objects.ts";
 import {
   CLUSTER_ROLE,
   CLUSTER_ROLE_BINDING,
   ROLE,
   ROLE_BINDING,
-} from "./create/access-generators.js";
+} from "./create/access-generators.ts";
 import {
   CONFIG_MAP,
   NAMESPACE,
@@ -30,10 +30,10 @@ import {
   SECRET,
   SERVICE_ACCOUNT,
   TLS_SECRET,
-} from "./create/config-generators.js";
-import type { Generator } from "./create/generator.js";
-import { INGRESS, SERVICES } from "./create/network-generators.js";
-import { BUDGET, CRON_JOB, DEPLOYMENT, JOB, PRIORITY_CLASS } from "./create/workload-generators.js";
+} from "./create/config-generators.ts";
+import type { Generator } from "./create/generator.ts";
+import { INGRESS, SERVICES } from "./create/network-generators.ts";
+import { BUDGET, CRON_JOB, DEPLOYMENT, JOB, PRIORITY_CLASS } from "./create/workload-generators.ts";
 import {
   CommandError,
   type FileFlags,
@@ -42,13 +42,13 @@ import {
   type Session,
   throwAll,
 } from "@sagong/client/session";
-import { parseResultFormat } from "./output/output-format.js";
-import { printObjects } from "./output/print-objects.js";
-import * as common from "../session/common-options.js";
-import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
-import { option } from "../session/kubectl-flags.js";
-import { parseTargets } from "../session/resource-arguments.js";
-import { objectCommand } from "../session/session.js";
+import { parseResultFormat } from "./output/output-format.ts";
+import { printObjects } from "./output/print-objects.ts";
+import * as common from "../session/common-options.ts";
+import { dryRunSuffix, parseDryRun } from "../session/dry-run.ts";
+import { option } from "../session/kubectl-flags.ts";
+import { parseTargets } from "../session/resource-arguments.ts";
+import { objectCommand } from "../session/session.ts";
 
 const GENERATORS: readonly Generator[] = [
   DEPLOYMENT,

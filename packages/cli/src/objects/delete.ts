@@ -14,18 +14,18 @@ import {
   type SelectionFlags,
   chooseObjects,
   type ChosenObject,
-} from "./choose-objects.js";
-import * as common from "../session/common-options.js";
-import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
+} from "./choose-objects.ts";
+import * as common from "../session/common-options.ts";
+import { dryRunSuffix, parseDryRun } from "../session/dry-run.ts";
 import { CommandError, type Session, throwAll, withTimeout } from "@sagong/client/session";
 import {
   goDurationMs,
   parseSignedInteger,
   option,
   switchOption,
-} from "../session/kubectl-flags.js";
-import { valuesOption } from "../option-description.js";
-import { objectCommand } from "../session/session.js";
+} from "../session/kubectl-flags.ts";
+import { valuesOption } from "../option-description.ts";
+import { objectCommand } from "../session/session.ts";
 
 interface DeleteFlags extends SelectionFlags {
   readonly output?: string;

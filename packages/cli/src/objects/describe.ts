@@ -1,19 +1,19 @@
 /** `sagong describe`: shows details of objects, with related objects and events. */
 import { isApiError, type Stored } from "@sagong/api";
 import { keyIn, type ServerResource } from "@sagong/client/objects";
-import { printJson, type ReportFlags, reportFormatOption } from "../report-format.js";
+import { printJson, type ReportFlags, reportFormatOption } from "../report-format.ts";
 import type { Command } from "@sagong/base/terminal";
 import {
   checkSelection,
   type SelectionFlags,
   chooseObjects,
   type ChosenObject,
-} from "./choose-objects.js";
-import { describeAsData, describeObject } from "./describe/describe-object.js";
-import * as common from "../session/common-options.js";
+} from "./choose-objects.ts";
+import { describeAsData, describeObject } from "./describe/describe-object.ts";
+import * as common from "../session/common-options.ts";
 import { type Session, throwAll } from "@sagong/client/session";
-import { switchOption } from "../session/kubectl-flags.js";
-import { objectCommand } from "../session/session.js";
+import { switchOption } from "../session/kubectl-flags.ts";
+import { objectCommand } from "../session/session.ts";
 
 interface DescribeFlags extends SelectionFlags, ReportFlags {
   readonly showEvents: boolean;

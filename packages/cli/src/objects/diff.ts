@@ -10,12 +10,12 @@ import {
   type ManifestTarget,
   manifestTarget,
 } from "@sagong/client/objects";
-import { type ReportFlags, reportFormatOption } from "../report-format.js";
+import { type ReportFlags, reportFormatOption } from "../report-format.ts";
 import type { Command } from "@sagong/base/terminal";
-import { diffSince } from "./diff/changed-since.js";
-import { compareTexts } from "./diff/compare-folders.js";
-import { toComparableTexts } from "./diff/compared-texts.js";
-import { fileName } from "./diff/file-name.js";
+import { diffSince } from "./diff/changed-since.ts";
+import { compareTexts } from "./diff/compare-folders.ts";
+import { toComparableTexts } from "./diff/compared-texts.ts";
+import { fileName } from "./diff/file-name.ts";
 import {
   ExitCodeError,
   type FileFlags,
@@ -25,9 +25,9 @@ import {
   throwAll,
   unexpectedArgumentsError,
 } from "@sagong/client/session";
-import * as common from "../session/common-options.js";
-import { option, switchOption } from "../session/kubectl-flags.js";
-import { objectCommand } from "../session/session.js";
+import * as common from "../session/common-options.ts";
+import { option, switchOption } from "../session/kubectl-flags.ts";
+import { objectCommand } from "../session/session.ts";
 
 interface DiffFlags extends FileFlags, ReportFlags {
   readonly serverSide: boolean;

@@ -1,5 +1,5 @@
 /** `sagong edit`: opens objects in an editor, and sends the changes as a patch. */
-import type { FoundObject } from "./output/print-objects.js";
+import type { FoundObject } from "./output/print-objects.ts";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,18 +8,18 @@ import { loadSchema } from "@sagong/api/load-schema";
 import type { Schema } from "@sagong/api/schema";
 import { keyIn, ObjectError, patchEdited, formatObjectName } from "@sagong/client/objects";
 import type { Command } from "@sagong/base/terminal";
-import { checkSelection, type SelectionFlags, chooseObjects } from "./choose-objects.js";
+import { checkSelection, type SelectionFlags, chooseObjects } from "./choose-objects.ts";
 import {
   editableText,
   parseEditedObjects,
   withComments,
   withoutComments,
-} from "./edit/edited-text.js";
-import { runEditor } from "./edit/run-editor.js";
-import * as common from "../session/common-options.js";
+} from "./edit/edited-text.ts";
+import { runEditor } from "./edit/run-editor.ts";
+import * as common from "../session/common-options.ts";
 import { CommandError, errorLine, type Session } from "@sagong/client/session";
-import { option } from "../session/kubectl-flags.js";
-import { objectCommand } from "../session/session.js";
+import { option } from "../session/kubectl-flags.ts";
+import { objectCommand } from "../session/session.ts";
 
 interface EditFlags extends SelectionFlags {
   readonly fieldManager: string;

@@ -2,11 +2,11 @@
 import { StringDecoder } from "node:string_decoder";
 import { execInPod, findLogSources, type LogSource, type PodCommand } from "@sagong/client/objects";
 import { EXEMPT, type Io } from "@sagong/base/terminal";
-import * as common from "../session/common-options.js";
+import * as common from "../session/common-options.ts";
 import { CommandError, ExitCodeError, type Session } from "@sagong/client/session";
-import { switchOption } from "../session/kubectl-flags.js";
-import { parsePodTarget } from "../session/resource-arguments.js";
-import { objectCommand } from "../session/session.js";
+import { switchOption } from "../session/kubectl-flags.ts";
+import { parsePodTarget } from "../session/resource-arguments.ts";
+import { objectCommand } from "../session/session.ts";
 
 interface ExecFlags {
   readonly container?: string;

@@ -4,10 +4,10 @@ import type { TypeDocument } from "@sagong/api/openapi";
 import type { Command } from "@sagong/base/terminal";
 import { ObjectError, type ResourceMap, type ServerResource } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
-import { printJson, type ReportFlags, reportFormatOption } from "../report-format.js";
-import { option, switchOption } from "../session/kubectl-flags.js";
-import { objectCommand } from "../session/session.js";
-import { explainAsData, explainType } from "./explain/explain-type.js";
+import { printJson, type ReportFlags, reportFormatOption } from "../report-format.ts";
+import { option, switchOption } from "../session/kubectl-flags.ts";
+import { objectCommand } from "../session/session.ts";
+import { explainAsData, explainType } from "./explain/explain-type.ts";
 
 interface ExplainFlags extends ReportFlags {
   readonly recursive: boolean;

@@ -19,15 +19,15 @@ import {
   type Session,
   throwAll,
 } from "@sagong/client/session";
-import { type ObjectFormat, type OutputFormat, parseOutputFormat } from "./output/output-format.js";
-import { type FoundObject, printObjects } from "./output/print-objects.js";
-import { rowState, tableLines, type TableView } from "./output/print-table.js";
-import * as common from "../session/common-options.js";
-import { collectCommaSeparated, option, switchOption } from "../session/kubectl-flags.js";
-import { valuesOption } from "../option-description.js";
-import { parseTargets, type Target } from "../session/resource-arguments.js";
-import { clusterFlagsText, objectCommand } from "../session/session.js";
-import { watchTarget } from "./watch-target.js";
+import { type ObjectFormat, type OutputFormat, parseOutputFormat } from "./output/output-format.ts";
+import { type FoundObject, printObjects } from "./output/print-objects.ts";
+import { rowState, tableLines, type TableView } from "./output/print-table.ts";
+import * as common from "../session/common-options.ts";
+import { collectCommaSeparated, option, switchOption } from "../session/kubectl-flags.ts";
+import { valuesOption } from "../option-description.ts";
+import { parseTargets, type Target } from "../session/resource-arguments.ts";
+import { clusterFlagsText, objectCommand } from "../session/session.ts";
+import { watchTarget } from "./watch-target.ts";
 
 export interface GetFlags extends FileFlags, Partial<ConnectionFlags> {
   readonly allNamespaces: boolean;

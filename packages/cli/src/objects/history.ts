@@ -9,16 +9,16 @@ import {
   type ServerResource,
   type ToldChange,
 } from "@sagong/client/objects";
-import { parseWholeNumber } from "../command-line.js";
+import { parseWholeNumber } from "../command-line.ts";
 import { type Command, errStyleOf, styleOf } from "@sagong/base/terminal";
-import { changesText } from "./history/changes-text.js";
-import { recentChangesText } from "./history/recent-changes-text.js";
-import { checkReportFormat, REPORT_OPTION, reportText } from "./output/report-format.js";
-import * as common from "../session/common-options.js";
+import { changesText } from "./history/changes-text.ts";
+import { recentChangesText } from "./history/recent-changes-text.ts";
+import { checkReportFormat, REPORT_OPTION, reportText } from "./output/report-format.ts";
+import * as common from "../session/common-options.ts";
 import { CommandError, type Session } from "@sagong/client/session";
-import { option } from "../session/kubectl-flags.js";
-import { parseTargets } from "../session/resource-arguments.js";
-import { objectCommand } from "../session/session.js";
+import { option } from "../session/kubectl-flags.ts";
+import { parseTargets } from "../session/resource-arguments.ts";
+import { objectCommand } from "../session/session.ts";
 
 interface HistoryFlags {
   readonly allNamespaces: boolean;

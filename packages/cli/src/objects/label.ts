@@ -1,6 +1,6 @@
 /** `sagong label`: changes labels of objects. */
 import type { Command } from "@sagong/base/terminal";
-import { metadataCommand } from "./metadata/change-metadata.js";
+import { metadataCommand } from "./metadata/change-metadata.ts";
 
 export const labelCommand: Command = metadataCommand({
   name: "label",

@@ -14,17 +14,17 @@ import {
 } from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
 import { type Command, EXEMPT, printError } from "@sagong/base/terminal";
-import { openDeletedPodSession } from "./logs/deleted-pod-session.js";
+import { openDeletedPodSession } from "./logs/deleted-pod-session.ts";
 import { CommandError, LogFollower, type Session } from "@sagong/client/session";
-import * as common from "../session/common-options.js";
+import * as common from "../session/common-options.ts";
 import {
   goDurationMs,
   parseSignedInteger,
   option,
   switchOption,
-} from "../session/kubectl-flags.js";
-import { parsePodTarget } from "../session/resource-arguments.js";
-import { objectCommand } from "../session/session.js";
+} from "../session/kubectl-flags.ts";
+import { parsePodTarget } from "../session/resource-arguments.ts";
+import { objectCommand } from "../session/session.ts";
 
 interface LogFlags {
   readonly follow: boolean;

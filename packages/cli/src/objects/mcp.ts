@@ -2,10 +2,10 @@
 import { type SchedulerFlags, withSchedulerSettings } from "@sagong/apps/project";
 import type { Command } from "@sagong/base/terminal";
 import { CommandError } from "@sagong/client/session";
-import { parseWholeNumber } from "../command-line.js";
-import { SCHEDULER_CONFIG_OPTION } from "../session/common-options.js";
-import { option, switchOption } from "../session/kubectl-flags.js";
-import { objectCommand } from "../session/session.js";
+import { parseWholeNumber } from "../command-line.ts";
+import { SCHEDULER_CONFIG_OPTION } from "../session/common-options.ts";
+import { option, switchOption } from "../session/kubectl-flags.ts";
+import { objectCommand } from "../session/session.ts";
 
 interface McpFlags extends SchedulerFlags {
   readonly allowChanges: boolean;

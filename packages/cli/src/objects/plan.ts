@@ -10,14 +10,14 @@ import {
   type Session,
   throwAll,
 } from "@sagong/client/session";
-import { checkReportFormat, REPORT_OPTION, reportText } from "./output/report-format.js";
-import * as common from "../session/common-options.js";
-import { switchOption } from "../session/kubectl-flags.js";
+import { checkReportFormat, REPORT_OPTION, reportText } from "./output/report-format.ts";
+import * as common from "../session/common-options.ts";
+import { switchOption } from "../session/kubectl-flags.ts";
 import { type SchedulerFlags, withSchedulerSettings } from "@sagong/apps/project";
-import { SCHEDULER_CONFIG_OPTION } from "../session/common-options.js";
-import { objectCommand } from "../session/session.js";
-import { checkOutcome } from "./what-if/exit-codes.js";
-import { outcomeText } from "./what-if/outcome-text.js";
+import { SCHEDULER_CONFIG_OPTION } from "../session/common-options.ts";
+import { objectCommand } from "../session/session.ts";
+import { checkOutcome } from "./what-if/exit-codes.ts";
+import { outcomeText } from "./what-if/outcome-text.ts";
 
 interface PlanFlags extends FileFlags, SchedulerFlags {
   readonly output?: string;

@@ -14,9 +14,9 @@ import {
   type PodPorts,
 } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
-import { collectCommaSeparated, option } from "../session/kubectl-flags.js";
-import { parsePodTarget } from "../session/resource-arguments.js";
-import { objectCommand } from "../session/session.js";
+import { collectCommaSeparated, option } from "../session/kubectl-flags.ts";
+import { parsePodTarget } from "../session/resource-arguments.ts";
+import { objectCommand } from "../session/session.ts";
 
 interface PortForwardFlags {
   readonly address?: readonly string[];

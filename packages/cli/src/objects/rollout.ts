@@ -1,10 +1,10 @@
 /** `sagong rollout`: observes, pauses and reverts changes of deployments. */
 import type { Io } from "@sagong/base/terminal";
-import { type CommandGroup, runCommandGroup } from "../command-group.js";
-import { rolloutChangeCommand } from "./rollout/rollout-changes.js";
-import { rolloutHistory } from "./rollout/rollout-history.js";
-import { rolloutStatus } from "./rollout/rollout-status.js";
-import { rolloutUndo } from "./rollout/rollout-undo.js";
+import { type CommandGroup, runCommandGroup } from "../command-group.ts";
+import { rolloutChangeCommand } from "./rollout/rollout-changes.ts";
+import { rolloutHistory } from "./rollout/rollout-history.ts";
+import { rolloutStatus } from "./rollout/rollout-status.ts";
+import { rolloutUndo } from "./rollout/rollout-undo.ts";
 
 const SUBCOMMANDS: CommandGroup["subcommands"] = {
   status: { run: rolloutStatus, about: "watch a rollout until it is complete" },

@@ -10,14 +10,14 @@ import {
   chooseObjects,
   type ChosenObject,
   forEachObject,
-} from "./choose-objects.js";
-import { parseResultFormat } from "./output/output-format.js";
-import { printObjects } from "./output/print-objects.js";
-import * as common from "../session/common-options.js";
-import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
+} from "./choose-objects.ts";
+import { parseResultFormat } from "./output/output-format.ts";
+import { printObjects } from "./output/print-objects.ts";
+import * as common from "../session/common-options.ts";
+import { dryRunSuffix, parseDryRun } from "../session/dry-run.ts";
 import { CommandError, type Session, withTimeout } from "@sagong/client/session";
-import { goDurationMs, parseSignedInteger, option } from "../session/kubectl-flags.js";
-import { objectCommand } from "../session/session.js";
+import { goDurationMs, parseSignedInteger, option } from "../session/kubectl-flags.ts";
+import { objectCommand } from "../session/session.ts";
 
 interface ScaleFlags extends SelectionFlags {
   readonly replicas?: number;

@@ -9,9 +9,9 @@ import {
   type Session,
 } from "@sagong/client/session";
 import { readClusterStatus, readLatestChanges } from "@sagong/insight/status";
-import { option, switchOption } from "../session/kubectl-flags.js";
-import { type ObjectCommand, objectCommand } from "../session/session.js";
-import { statusText } from "./status/status-text.js";
+import { option, switchOption } from "../session/kubectl-flags.ts";
+import { type ObjectCommand, objectCommand } from "../session/session.ts";
+import { statusText } from "./status/status-text.ts";
 
 interface StatusFlags {
   readonly output?: string;

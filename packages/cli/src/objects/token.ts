@@ -29,10 +29,10 @@ import {
   readSettings,
   tokenSecret,
 } from "@sagong/orchestrator/joining";
-import { type CommandGroup, runCommandGroup } from "../command-group.js";
-import { printJson, type ReportFlags, reportFormatOption } from "../report-format.js";
-import { goDurationMs, option, switchOption } from "../session/kubectl-flags.js";
-import { objectCommand } from "../session/session.js";
+import { type CommandGroup, runCommandGroup } from "../command-group.ts";
+import { printJson, type ReportFlags, reportFormatOption } from "../report-format.ts";
+import { goDurationMs, option, switchOption } from "../session/kubectl-flags.ts";
+import { objectCommand } from "../session/session.ts";
 
 interface CreateFlags {
   readonly ttl?: number;

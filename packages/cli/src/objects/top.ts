@@ -2,12 +2,12 @@
 import { isApiError } from "@sagong/api";
 import { isRecord } from "@sagong/base";
 import { type Command, formatReport, formatTable, type Row, styleOf } from "@sagong/base/terminal";
-import { printJson, type ReportFlags, reportFormatOption } from "../report-format.js";
-import * as common from "../session/common-options.js";
+import { printJson, type ReportFlags, reportFormatOption } from "../report-format.ts";
+import * as common from "../session/common-options.ts";
 import { CommandError, type Session } from "@sagong/client/session";
-import { option, switchOption } from "../session/kubectl-flags.js";
-import { valuesOption } from "../option-description.js";
-import { objectCommand } from "../session/session.js";
+import { option, switchOption } from "../session/kubectl-flags.ts";
+import { valuesOption } from "../option-description.ts";
+import { objectCommand } from "../session/session.ts";
 import {
   type MeasuredNode,
   type MeasuredPod,
@@ -16,7 +16,7 @@ import {
   podRows,
   podUsage,
   type Usage,
-} from "./top/usage-rows.js";
+} from "./top/usage-rows.ts";
 
 interface TopFlags extends ReportFlags {
   readonly selector?: string;

@@ -19,16 +19,16 @@ import {
   type Style,
   styleOf,
 } from "@sagong/base/terminal";
-import { parseWholeNumber } from "../command-line.js";
-import { parseNamedObject } from "./history/named-object.js";
-import { checkReportFormat, REPORT_OPTION, reportText } from "./output/report-format.js";
-import { type IncidentFlags, undoIncident } from "./history/undo-incident.js";
-import { MAX_VALUE_LENGTH } from "./history/undo-plan-text.js";
-import * as common from "../session/common-options.js";
-import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
+import { parseWholeNumber } from "../command-line.ts";
+import { parseNamedObject } from "./history/named-object.ts";
+import { checkReportFormat, REPORT_OPTION, reportText } from "./output/report-format.ts";
+import { type IncidentFlags, undoIncident } from "./history/undo-incident.ts";
+import { MAX_VALUE_LENGTH } from "./history/undo-plan-text.ts";
+import * as common from "../session/common-options.ts";
+import { dryRunSuffix, parseDryRun } from "../session/dry-run.ts";
 import { CommandError, type Session } from "@sagong/client/session";
-import { collectCommaSeparated, option, switchOption } from "../session/kubectl-flags.js";
-import { objectCommand } from "../session/session.js";
+import { collectCommaSeparated, option, switchOption } from "../session/kubectl-flags.ts";
+import { objectCommand } from "../session/session.ts";
 
 interface UndoFlags extends IncidentFlags {
   readonly to?: number;

@@ -1,7 +1,7 @@
 /** `sagong wait`: waits until objects fulfil a condition, or until the cluster is ready. */
 import { isApiError } from "@sagong/api";
 import { followObject, keyIn, formatObjectName } from "@sagong/client/objects";
-import { clusterFolderOption } from "../command-line.js";
+import { clusterFolderOption } from "../command-line.ts";
 import { type Command, EXIT_OK, type Io, styleOf, withActivity } from "@sagong/base/terminal";
 import {
   checkSelection,
@@ -9,12 +9,12 @@ import {
   chooseObjects,
   type ChosenObject,
   forEachObject,
-} from "./choose-objects.js";
-import * as common from "../session/common-options.js";
+} from "./choose-objects.ts";
+import * as common from "../session/common-options.ts";
 import { CommandError, type Session, withTimeout } from "@sagong/client/session";
-import { goDurationMs, option, switchOption } from "../session/kubectl-flags.js";
-import { objectCommand } from "../session/session.js";
-import { isMet, parseWaitCondition, type WaitCondition } from "./wait/wait-condition.js";
+import { goDurationMs, option, switchOption } from "../session/kubectl-flags.ts";
+import { objectCommand } from "../session/session.ts";
+import { isMet, parseWaitCondition, type WaitCondition } from "./wait/wait-condition.ts";
 
 interface WaitFlags extends SelectionFlags {
   readonly for?: string;
@@ -86,7 +86,7 @@ async function waitForCluster(
   wanted: { readonly dataDir: string; readonly timeoutMs: number },
   io: Io,
 ): Promise<number> {
-  const { waitForClusterReady } = await import("./wait/cluster-condition.js");
+  const { waitForClusterReady } = await import("./wait/cluster-condition.ts");
   await waitForClusterReady(wanted, io);
   return EXIT_OK;
 }

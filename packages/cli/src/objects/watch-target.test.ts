@@ -9,8 +9,8 @@ import {
   startAnsweringServer,
 } from "@sagong/fixtures/answering-server";
 import { afterEach, describe, expect, it } from "vitest";
-import { parseOutputFormat } from "./output/output-format.js";
-import { watchTarget } from "./watch-target.js";
+import { parseOutputFormat } from "./output/output-format.ts";
+import { watchTarget } from "./watch-target.ts";
 
 let server: AnsweringServer;
 afterEach(() => server.close());

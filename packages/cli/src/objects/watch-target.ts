@@ -3,10 +3,10 @@ import { isApiError, type KubeObject } from "@sagong/api";
 import { delay, backoffMs } from "@sagong/base";
 import type { ListCall, RawEvent, ServerResource, Table } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
-import type { Target } from "../session/resource-arguments.js";
-import type { ObjectFormat, OutputFormat } from "./output/output-format.js";
-import { printObjects } from "./output/print-objects.js";
-import { StreamedTable, tableLines, type TableView } from "./output/print-table.js";
+import type { Target } from "../session/resource-arguments.ts";
+import type { ObjectFormat, OutputFormat } from "./output/output-format.ts";
+import { printObjects } from "./output/print-objects.ts";
+import { StreamedTable, tableLines, type TableView } from "./output/print-table.ts";
 
 export interface WatchView {
   readonly selection: ListCall;

@@ -21,18 +21,18 @@ import {
   removeNode,
   scale,
 } from "@sagong/insight/fork";
-import { SCHEDULER_CONFIG_OPTION } from "../session/common-options.js";
+import { SCHEDULER_CONFIG_OPTION } from "../session/common-options.ts";
 import {
   collectCommaSeparated,
   collectUnsplit,
   option,
   switchOption,
-} from "../session/kubectl-flags.js";
-import { parseTargets } from "../session/resource-arguments.js";
-import { objectCommand } from "../session/session.js";
-import { checkReportFormat, REPORT_OPTION, reportText } from "./output/report-format.js";
-import { checkOutcome } from "./what-if/exit-codes.js";
-import { outcomeText } from "./what-if/outcome-text.js";
+} from "../session/kubectl-flags.ts";
+import { parseTargets } from "../session/resource-arguments.ts";
+import { objectCommand } from "../session/session.ts";
+import { checkReportFormat, REPORT_OPTION, reportText } from "./output/report-format.ts";
+import { checkOutcome } from "./what-if/exit-codes.ts";
+import { outcomeText } from "./what-if/outcome-text.ts";
 
 interface WhatIfFlags extends SchedulerFlags {
   readonly addNode: readonly string[];

@@ -9,39 +9,39 @@ import { Inquiry } from "@sagong/insight/inquiry";
 import { isTransient } from "@sagong/insight/state";
 import { groupIncidents } from "@sagong/insight/incidents";
 import { type Answer, mergeSimilarAnswers } from "@sagong/insight/why";
-import * as common from "../session/common-options.js";
+import * as common from "../session/common-options.ts";
 import { ApiError, isApiError } from "@sagong/api";
 import { type Command, EXIT_PROBLEM, styleOf } from "@sagong/base/terminal";
-import { similarCommand } from "../similar-command.js";
+import { similarCommand } from "../similar-command.ts";
 import {
   checkSelection,
   type SelectionFlags,
   chooseObjects,
   forEachObject,
   type ChosenObject,
-} from "./choose-objects.js";
-import { type OutputFormat, parseOutputFormat } from "./output/output-format.js";
-import { printFormatted } from "./output/print-objects.js";
+} from "./choose-objects.ts";
+import { type OutputFormat, parseOutputFormat } from "./output/output-format.ts";
+import { printFormatted } from "./output/print-objects.ts";
 import {
   CommandError,
   type ConnectionFlags,
   ExitCodeError,
   type Session,
 } from "@sagong/client/session";
-import { option, switchOption } from "../session/kubectl-flags.js";
+import { option, switchOption } from "../session/kubectl-flags.ts";
 import { type SchedulerFlags, withSchedulerSettings } from "@sagong/apps/project";
-import { SCHEDULER_CONFIG_OPTION } from "../session/common-options.js";
-import { type ObjectCommand, objectCommand } from "../session/session.js";
+import { SCHEDULER_CONFIG_OPTION } from "../session/common-options.ts";
+import { type ObjectCommand, objectCommand } from "../session/session.ts";
 import {
   explanationText,
   type ExplanationView,
   incidentText,
   withOwnNamespace,
 } from "@sagong/insight/text";
-import { gapsText, healthySummary } from "./why/summary-text.js";
-import { readOverview } from "./why/overview.js";
-import { hasScheme, looksLikeHost, parseUrlArgument } from "./why/url-argument.js";
-import { findApp, resolveWorkloadName } from "./why/workload-words.js";
+import { gapsText, healthySummary } from "./why/summary-text.ts";
+import { readOverview } from "./why/overview.ts";
+import { hasScheme, looksLikeHost, parseUrlArgument } from "./why/url-argument.ts";
+import { findApp, resolveWorkloadName } from "./why/workload-words.ts";
 
 interface WhyFlags extends SelectionFlags, SchedulerFlags {
   readonly nodes: boolean;

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { typeCommand } from "@sagong/base/testing";
 import { afterAll, expect, it } from "vitest";
-import { operatorCommand } from "./operator-command.js";
+import { operatorCommand } from "./operator-command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-operator-"));
 afterAll(() => rmSync(folder, { recursive: true }));

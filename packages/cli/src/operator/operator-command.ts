@@ -7,7 +7,7 @@ import { yamlText } from "@sagong/client/objects";
 import type { Controller } from "@sagong/operator";
 import { manifests, recordRuns } from "@sagong/operator/parts";
 import { Argument, InvalidArgumentError } from "commander";
-import { createProgram, parseArguments, runAndReportFailure } from "../command-line.js";
+import { createProgram, parseArguments, runAndReportFailure } from "../command-line.ts";
 
 interface OperatorFlags {
   readonly name?: string;

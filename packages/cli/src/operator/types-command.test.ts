@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { typeCommand } from "@sagong/base/testing";
 import { afterAll, expect, it } from "vitest";
-import { typesCommand } from "./types-command.js";
+import { typesCommand } from "./types-command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-types-"));
 afterAll(() => rmSync(folder, { recursive: true }));

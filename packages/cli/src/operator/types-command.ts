@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import type { Io } from "@sagong/base/terminal";
 import { parseManifests } from "@sagong/client/objects";
 import { writeTypes } from "@sagong/operator/parts";
-import { createProgram, parseArguments, runAndReportFailure } from "../command-line.js";
+import { createProgram, parseArguments, runAndReportFailure } from "../command-line.ts";
 
 const ABOUT = `
 Each kind gets an interface for its objects, and a constant for \`owns\`, \`read()\` and \`resource()\`.

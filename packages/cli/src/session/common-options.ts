@@ -1,7 +1,7 @@
 /** Flags that several commands about objects share. */
 import type { Option } from "commander";
-import { collectCommaSeparated, option, switchOption } from "./kubectl-flags.js";
-import { valuesOption } from "../option-description.js";
+import { collectCommaSeparated, option, switchOption } from "./kubectl-flags.ts";
+import { valuesOption } from "../option-description.ts";
 
 export const selector: Option = option(
   "-l, --selector <query>",

@@ -6,7 +6,7 @@ import {
   goDurationMs,
   kubectlArguments,
   switchOption,
-} from "./kubectl-flags.js";
+} from "./kubectl-flags.ts";
 
 describe("kubectlArguments()", () => {
   it.each([

@@ -1,6 +1,6 @@
 import { ResourceMap, type ServerResource, formatObjectName } from "@sagong/client/objects";
 import { describe, expect, it } from "vitest";
-import { parseTargets } from "./resource-arguments.js";
+import { parseTargets } from "./resource-arguments.ts";
 
 const resource = (
   group: string,

@@ -31,9 +31,9 @@ import {
   withImpersonation,
 } from "@sagong/client/session";
 import type { Command as Program, Option } from "commander";
-import { createProgram, parseArguments } from "../command-line.js";
-import { similarCommand } from "../similar-command.js";
-import { addOptions, collectUnsplit, goDurationMs, kubectlArguments } from "./kubectl-flags.js";
+import { createProgram, parseArguments } from "../command-line.ts";
+import { similarCommand } from "../similar-command.ts";
+import { addOptions, collectUnsplit, goDurationMs, kubectlArguments } from "./kubectl-flags.ts";
 
 const STORE_IS_SILENT = /^(?:etcdserver: request timed out|the store is not available)/;
 const STORE_ADVICE =

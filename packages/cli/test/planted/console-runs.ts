@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import type { CallName, ConsoleCalls, OpeningRequest } from "@sagong/console";
 import { WebSocket } from "ws";
-import { MARKER, PIN, secret } from "./plant.js";
+import { MARKER, PIN, secret } from "./plant.ts";
 
 const place = (type: string, name: string) => ({ type, namespace: "default", name });
 const login = place("secrets", "login");

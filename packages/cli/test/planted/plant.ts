@@ -3,8 +3,8 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { DEPLOYMENTS, EVENTS, NODES, PODS } from "@sagong/api";
 import { expect, vi } from "vitest";
-import { COMMANDS } from "../../src/commands.js";
-import type { ObjectsCluster } from "../objects-cluster.js";
+import { COMMANDS } from "../../src/commands.ts";
+import type { ObjectsCluster } from "../objects-cluster.ts";
 
 /** Sets the window's title, clears the screen, moves the cursor, reverses text, and begins a row. */
 export const EVIL = "evil\u001b]0;t\u0007\u001b[2J\u009b1A\u202e\r\u007f!\nFORGED row";

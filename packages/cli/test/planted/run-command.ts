@@ -1,6 +1,6 @@
 /** Runs a command in the test's process, and records its output both for a terminal and for a pipe. */
 import { escapedOutput, type EscapeExemption, type Io } from "@sagong/base/terminal";
-import { COMMANDS } from "../../src/commands.js";
+import { COMMANDS } from "../../src/commands.ts";
 
 export interface CommandOutput {
   readonly code: number;

@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { createServer, type Server } from "node:tls";
 import { realClock } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type ClusterPki, type KeyPair, openPki } from "../pki/pki.js";
-import { connectToAgent, type NodeClient } from "./connect-to-agent.js";
+import { type ClusterPki, type KeyPair, openPki } from "../pki/pki.ts";
+import { connectToAgent, type NodeClient } from "./connect-to-agent.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-agent-"));
 const servers: Server[] = [];

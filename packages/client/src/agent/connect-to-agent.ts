@@ -3,9 +3,9 @@ import { once } from "node:events";
 import { connect, createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
 import { trustOptions } from "@sagong/base/real";
 import { nodeUserName } from "@sagong/api/access";
-import { CertificateAuthorities } from "../pki/certificate-authorities.js";
-import type { KeyPair } from "../pki/pki.js";
-import type { AgentAddress } from "./agent-address.js";
+import { CertificateAuthorities } from "../pki/certificate-authorities.ts";
+import type { KeyPair } from "../pki/pki.ts";
+import type { AgentAddress } from "./agent-address.ts";
 
 /** The client certificate for node agents, and the settings to verify their certificates. */
 export interface NodeClient extends KeyPair {

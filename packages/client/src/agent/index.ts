@@ -1,16 +1,16 @@
 /** Requests to a node's agent. */
-export { type AgentAddress, agentAddress } from "./agent-address.js";
+export { type AgentAddress, agentAddress } from "./agent-address.ts";
 export {
   type BackupReply,
   type BackupRequest,
   type BackupResults,
   BACKUPS_PATH,
   type BackupSnapshot,
-} from "./backup-requests.js";
-export { connectToAgent, type NodeClient } from "./connect-to-agent.js";
-export type { KubeletConfiguration } from "./kubelet-configuration.js";
-export { requestAgent } from "./request-agent.js";
-export { KEPT_LINES_HEADER, KEPT_RUN_BYTES, type RunIdentity, runLogPath } from "./run-logs.js";
+} from "./backup-requests.ts";
+export { connectToAgent, type NodeClient } from "./connect-to-agent.ts";
+export type { KubeletConfiguration } from "./kubelet-configuration.ts";
+export { requestAgent } from "./request-agent.ts";
+export { KEPT_LINES_HEADER, KEPT_RUN_BYTES, type RunIdentity, runLogPath } from "./run-logs.ts";
 export type {
   FsStats,
   InterfaceStats,
@@ -18,7 +18,7 @@ export type {
   PodNetworkStats,
   PodStats,
   StatsSummary,
-} from "./stats-summary.js";
+} from "./stats-summary.ts";
 export {
   addHistories,
   type ResourceHistory,
@@ -27,4 +27,4 @@ export {
   type UsageHistory,
   type UsageReport,
   type UsageSeries,
-} from "./usage-history.js";
+} from "./usage-history.ts";

@@ -1,8 +1,8 @@
 /** Requests of the API server to node agents. A request may also switch to another protocol. */
 import { request as httpsRequest } from "node:https";
-import { type UpgradeResponse, waitForResponse } from "../streaming/upgrade-response.js";
-import type { AgentAddress } from "./agent-address.js";
-import { connectToAgent, type NodeClient } from "./connect-to-agent.js";
+import { type UpgradeResponse, waitForResponse } from "../streaming/upgrade-response.ts";
+import type { AgentAddress } from "./agent-address.ts";
+import { connectToAgent, type NodeClient } from "./connect-to-agent.ts";
 
 export interface AgentRequest extends AgentAddress {
   readonly path: string;

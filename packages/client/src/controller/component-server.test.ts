@@ -8,10 +8,10 @@ import type { SubjectAccessReview } from "@sagong/api/gen/authorization-v1";
 import { MetricsRegistry } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { ObjectClient } from "../object-client.js";
-import { type ClusterPki, type KeyPair, openPki } from "../pki/pki.js";
-import { type ComponentServer, startComponentServer } from "./component-server.js";
-import { DelegatedAccess } from "./delegated-access.js";
+import type { ObjectClient } from "../object-client.ts";
+import { type ClusterPki, type KeyPair, openPki } from "../pki/pki.ts";
+import { type ComponentServer, startComponentServer } from "./component-server.ts";
+import { DelegatedAccess } from "./delegated-access.ts";
 
 const folder = mkdtempSync(`${tmpdir()}/sagong-component-`);
 let pki: ClusterPki;

@@ -16,10 +16,10 @@ import {
 } from "@sagong/base";
 import { trustIntermediateCas } from "@sagong/base/real";
 import { closeIfNotYetValid } from "@sagong/rpc";
-import type { KeyPair } from "../pki/pki.js";
-import type { DelegatedAccess } from "./delegated-access.js";
-import { listen, type ListenAddress, type ListeningServer } from "./listening-server.js";
-import { type FlagTexts, type ZPage, ZPages } from "./zpages.js";
+import type { KeyPair } from "../pki/pki.ts";
+import type { DelegatedAccess } from "./delegated-access.ts";
+import { listen, type ListenAddress, type ListeningServer } from "./listening-server.ts";
+import { type FlagTexts, type ZPage, ZPages } from "./zpages.ts";
 
 export interface ComponentServerOptions extends ListenAddress {
   /** Name of the component in Kubernetes, such as `kube-scheduler`. */

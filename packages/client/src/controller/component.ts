@@ -3,7 +3,7 @@
  * them.
  */
 import type { Clock, Logger, MetricsRegistry, Random } from "@sagong/base";
-import type { ObjectClient } from "../object-client.js";
+import type { ObjectClient } from "../object-client.ts";
 
 export interface ComponentDependencies {
   /** Default: informers keep only the fields that trim-pod.ts names. */

@@ -12,12 +12,12 @@ import {
   type Random,
   untilAborted,
 } from "@sagong/base";
-import { Informer, type InformerOptions, type Projection } from "../informer/informer.js";
-import { SharedObjects } from "../informer/shared-objects.js";
-import type { ObjectClient } from "../object-client.js";
-import type { ComponentDependencies } from "./component.js";
-import { trimPod } from "./trim-pod.js";
-import { WorkQueue } from "./work-queue.js";
+import { Informer, type InformerOptions, type Projection } from "../informer/informer.ts";
+import { SharedObjects } from "../informer/shared-objects.ts";
+import type { ObjectClient } from "../object-client.ts";
+import type { ComponentDependencies } from "./component.ts";
+import { trimPod } from "./trim-pod.ts";
+import { WorkQueue } from "./work-queue.ts";
 
 /** Objects that all controllers share. */
 interface SharedControllerState {

@@ -1,6 +1,6 @@
 import type { KubeObject } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { planClaim } from "./controller-ref-manager.js";
+import { planClaim } from "./controller-ref-manager.ts";
 
 const owner: KubeObject = { metadata: { namespace: "ns", name: "o", uid: "o" } };
 const going: KubeObject = { metadata: { ...owner.metadata, deletionTimestamp: "now" } };

@@ -13,9 +13,9 @@ import {
 } from "@sagong/api";
 import type { LabelSelector, OwnerReference } from "@sagong/api/gen/meta-v1";
 import { matchesLabels } from "@sagong/api/selectors";
-import type { ObjectClient } from "../object-client.js";
-import { orphansKey } from "./informer-indexes.js";
-import { controllerOf, controllerRef } from "./owner-reference.js";
+import type { ObjectClient } from "../object-client.ts";
+import { orphansKey } from "./informer-indexes.ts";
+import { controllerOf, controllerRef } from "./owner-reference.ts";
 
 export interface ClaimPlan<T extends KubeObject> {
   readonly owned: readonly T[];

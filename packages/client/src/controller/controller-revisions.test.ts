@@ -10,7 +10,7 @@ import {
   surplusRevisions,
   type RevisionedWorkload,
   templateOf,
-} from "./controller-revisions.js";
+} from "./controller-revisions.ts";
 
 const template = (image: string): PodTemplateSpec => ({
   spec: { containers: [{ name: "c", image }] },

@@ -6,7 +6,7 @@ import {
   type KubeObject,
   type Resource,
 } from "@sagong/api";
-import type { ObjectClient } from "../object-client.js";
+import type { ObjectClient } from "../object-client.ts";
 
 /** Creates the object unless it exists. An informer may not have seen it yet. */
 export async function createIfMissing<T extends KubeObject>(

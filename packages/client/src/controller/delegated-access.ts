@@ -12,7 +12,7 @@ import type { SubjectAccessReviewSpec } from "@sagong/api/gen/authorization-v1";
 import { SUBJECT_ACCESS_REVIEW, TOKEN_REVIEW } from "@sagong/api/kinds";
 import type { Clock } from "@sagong/base";
 import { peerIdentityOf } from "@sagong/rpc";
-import type { ObjectClient } from "../object-client.js";
+import type { ObjectClient } from "../object-client.ts";
 
 export interface DelegatedAccessDependencies {
   readonly client: ObjectClient;

@@ -2,7 +2,7 @@ import { NAMESPACES, PODS } from "@sagong/api";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import { expect, it, type MockInstance, vi } from "vitest";
-import { startElectedComponent } from "./elected-component.js";
+import { startElectedComponent } from "./elected-component.ts";
 
 it("startElectedComponent() closes its context after each failed preparation", async () => {
   const clock = new VirtualClock();

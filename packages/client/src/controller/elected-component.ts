@@ -9,9 +9,9 @@
  */
 import { setMaxListeners } from "node:events";
 import { errorText } from "@sagong/base";
-import type { ComponentDependencies, RunningComponent } from "./component.js";
-import { ControllerContext } from "./controller-context.js";
-import { LeaderElector, type LeaderElectorOptions } from "./leader-elector.js";
+import type { ComponentDependencies, RunningComponent } from "./component.ts";
+import { ControllerContext } from "./controller-context.ts";
+import { LeaderElector, type LeaderElectorOptions } from "./leader-elector.ts";
 
 /** A component that has requested its informers but has not started working. */
 export interface PreparedComponent {

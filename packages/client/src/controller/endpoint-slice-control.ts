@@ -6,11 +6,11 @@ import { ENDPOINT_SLICES, type ObjectKey } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds";
-import type { Informer } from "../informer/informer.js";
-import type { ObjectClient } from "../object-client.js";
-import type { ControllerContext } from "./controller-context.js";
-import { createIfMissing, deleteByUid } from "./create-and-delete.js";
-import { BY_LABEL, labelKey } from "./informer-indexes.js";
+import type { Informer } from "../informer/informer.ts";
+import type { ObjectClient } from "../object-client.ts";
+import type { ControllerContext } from "./controller-context.ts";
+import { createIfMissing, deleteByUid } from "./create-and-delete.ts";
+import { BY_LABEL, labelKey } from "./informer-indexes.ts";
 
 export class SliceControl {
   readonly #client: ObjectClient;

@@ -3,7 +3,7 @@ import type { Event } from "@sagong/api/gen/core-v1";
 import { createLogger, type LogRecord, seededRandom, VirtualClock } from "@sagong/base";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { EventRecorder, type RecordedEvent } from "./event-recorder.js";
+import { EventRecorder, type RecordedEvent } from "./event-recorder.ts";
 
 let clock: VirtualClock;
 let cluster: MemoryCluster;

@@ -18,7 +18,7 @@ import { EVENTS, isApiError, isNamespaceTerminating } from "@sagong/api";
 import type { Event, ObjectReference } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { type Clock, errorText, type Logger, type Random, TaskGroup } from "@sagong/base";
-import type { ObjectClient } from "../object-client.js";
+import type { ObjectClient } from "../object-client.ts";
 
 export interface EventRecorderDependencies {
   readonly client: ObjectClient;

@@ -4,8 +4,8 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { SERVICE_LABEL } from "@sagong/api/kinds";
 import { hasEnded, volumeClaimNames } from "@sagong/api/types";
-import type { IndexDefinition } from "../informer/object-index.js";
-import { controllerOf } from "./owner-reference.js";
+import type { IndexDefinition } from "../informer/object-index.ts";
+import { controllerOf } from "./owner-reference.ts";
 
 export const BY_NAMESPACE: IndexDefinition<KubeObject> = {
   keysOf: ({ metadata }) => [metadata.namespace ?? ""],

@@ -10,8 +10,8 @@ import {
   advanceUntilSettled,
 } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ObjectClient } from "../object-client.js";
-import { LeaderElector } from "./leader-elector.js";
+import type { ObjectClient } from "../object-client.ts";
+import { LeaderElector } from "./leader-elector.ts";
 
 let clock: VirtualClock;
 let cluster: MemoryCluster;

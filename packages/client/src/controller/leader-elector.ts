@@ -26,9 +26,9 @@ import {
   untilAborted,
   untilNextPeriod,
 } from "@sagong/base";
-import { Informer } from "../informer/informer.js";
-import type { ObjectClient } from "../object-client.js";
-import { LEASE_SECONDS, ObservedLease } from "./observed-lease.js";
+import { Informer } from "../informer/informer.ts";
+import type { ObjectClient } from "../object-client.ts";
+import { LEASE_SECONDS, ObservedLease } from "./observed-lease.ts";
 
 export interface LeaderElectorOptions {
   /** Name of the Lease. */

@@ -4,8 +4,8 @@
  * resource are compared as numbers, as KEP-5504 allows.
  */
 import { keyOf, keyText, type KubeObject, type Stored } from "@sagong/api";
-import type { Informer } from "../informer/informer.js";
-import type { IndexDefinition } from "../informer/object-index.js";
+import type { Informer } from "../informer/informer.ts";
+import type { IndexDefinition } from "../informer/object-index.ts";
 
 export class MutationCache<T extends KubeObject> {
   readonly #informer: Informer<T>;

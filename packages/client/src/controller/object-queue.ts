@@ -3,9 +3,9 @@
  * nothing else besides its work function.
  */
 import { keyOf, keyText, type KubeObject, type Resource, type Stored } from "@sagong/api";
-import type { Informer } from "../informer/informer.js";
-import type { ControllerContext } from "./controller-context.js";
-import { WorkQueue } from "./work-queue.js";
+import type { Informer } from "../informer/informer.ts";
+import type { ControllerContext } from "./controller-context.ts";
+import { WorkQueue } from "./work-queue.ts";
 
 export class ObjectQueue<T extends KubeObject> {
   readonly #objects: Informer<T>;

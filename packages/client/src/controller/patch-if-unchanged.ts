@@ -1,5 +1,5 @@
 import { keyOf, type KubeObject, type Resource, type Stored } from "@sagong/api";
-import type { ObjectClient } from "../object-client.js";
+import type { ObjectClient } from "../object-client.ts";
 
 export interface ObjectChanges {
   readonly metadata?: {

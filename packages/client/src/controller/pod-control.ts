@@ -22,15 +22,15 @@ import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { isActive, isTerminating } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
-import type { Informer } from "../informer/informer.js";
-import type { ControllerContext } from "./controller-context.js";
-import { applyClaim, filterClaimable, planClaim, selects } from "./controller-ref-manager.js";
-import type { EventRecorder } from "./event-recorder.js";
-import { Expectations } from "./expectations.js";
-import { BY_CONTROLLER, BY_NAMESPACE } from "./informer-indexes.js";
-import { controllerOf, controllerRef, referenceTo } from "./owner-reference.js";
-import { PendingWrites } from "./pending-writes.js";
-import { RequestLimit } from "./request-limit.js";
+import type { Informer } from "../informer/informer.ts";
+import type { ControllerContext } from "./controller-context.ts";
+import { applyClaim, filterClaimable, planClaim, selects } from "./controller-ref-manager.ts";
+import type { EventRecorder } from "./event-recorder.ts";
+import { Expectations } from "./expectations.ts";
+import { BY_CONTROLLER, BY_NAMESPACE } from "./informer-indexes.ts";
+import { controllerOf, controllerRef, referenceTo } from "./owner-reference.ts";
+import { PendingWrites } from "./pending-writes.ts";
+import { RequestLimit } from "./request-limit.ts";
 
 export interface PodOwnerKind<O extends KubeObject> {
   readonly resource: Resource<O>;

@@ -2,7 +2,7 @@ import { ENDPOINT_SLICES, NAMESPACES, NODES, SERVICES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, expect, it, vi } from "vitest";
-import { PublishedService } from "./published-service.js";
+import { PublishedService } from "./published-service.ts";
 
 const STATUS = { type: "merge", subresource: "status" } as const;
 const KEY = { namespace: "kube-system", name: "front" };

@@ -20,12 +20,12 @@ import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds";
 import { isReady } from "@sagong/api/types";
 import { errorText, sleep } from "@sagong/base";
-import type { Informer } from "../informer/informer.js";
-import type { Controller, ControllerContext } from "./controller-context.js";
-import { createIfMissing } from "./create-and-delete.js";
-import { SliceControl } from "./endpoint-slice-control.js";
-import { controllerRef } from "./owner-reference.js";
-import type { WorkQueue } from "./work-queue.js";
+import type { Informer } from "../informer/informer.ts";
+import type { Controller, ControllerContext } from "./controller-context.ts";
+import { createIfMissing } from "./create-and-delete.ts";
+import { SliceControl } from "./endpoint-slice-control.ts";
+import { controllerRef } from "./owner-reference.ts";
+import type { WorkQueue } from "./work-queue.ts";
 
 export interface PublishedServiceOptions {
   readonly namespace: string;

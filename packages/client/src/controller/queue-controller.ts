@@ -1,6 +1,6 @@
 /** The base of controllers that reconcile the keys of one work queue. */
-import type { Controller, ControllerContext } from "./controller-context.js";
-import type { WorkQueue } from "./work-queue.js";
+import type { Controller, ControllerContext } from "./controller-context.ts";
+import type { WorkQueue } from "./work-queue.ts";
 
 export abstract class QueueController implements Controller {
   abstract readonly name: string;

@@ -1,7 +1,7 @@
 import { MetricsRegistry, silentLogger, VirtualClock } from "@sagong/base";
 import { advanceClock } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
-import { WorkQueue } from "./work-queue.js";
+import { WorkQueue } from "./work-queue.ts";
 
 it("a work queue reports its depth, wait times and retries", async () => {
   const clock = new VirtualClock();

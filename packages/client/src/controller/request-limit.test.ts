@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { RequestLimit } from "./request-limit.js";
+import { RequestLimit } from "./request-limit.ts";
 
 it("RequestLimit starts requests in order and within the limit, also after failures", async () => {
   const limit = new RequestLimit(2);

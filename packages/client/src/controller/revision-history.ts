@@ -11,8 +11,8 @@ import {
   type Stored,
 } from "@sagong/api";
 import type { ControllerRevision } from "@sagong/api/gen/apps-v1";
-import type { ControllerContext } from "./controller-context.js";
-import { applyClaim, filterClaimable, planClaim } from "./controller-ref-manager.js";
+import type { ControllerContext } from "./controller-context.ts";
+import { applyClaim, filterClaimable, planClaim } from "./controller-ref-manager.ts";
 import {
   templatePatchOf,
   equalTemplates,
@@ -21,11 +21,11 @@ import {
   surplusRevisions,
   type RevisionedWorkload,
   templateOf,
-} from "./controller-revisions.js";
-import { BY_CONTROLLER } from "./informer-indexes.js";
-import { MutationCache } from "./mutation-cache.js";
-import { controllerOf, controllerRef } from "./owner-reference.js";
-import { incrementCollisionCount } from "./write-status.js";
+} from "./controller-revisions.ts";
+import { BY_CONTROLLER } from "./informer-indexes.ts";
+import { MutationCache } from "./mutation-cache.ts";
+import { controllerOf, controllerRef } from "./owner-reference.ts";
+import { incrementCollisionCount } from "./write-status.ts";
 
 export interface RevisionOwnerKind<O extends RevisionedWorkload> {
   readonly resource: Resource<O>;

@@ -1,7 +1,7 @@
 /** The fields of endpoint slices that DNS, ingress and service proxy keep. Pure. */
 import type { Endpoint, EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import type { Projection } from "../informer/informer.js";
-import { refuseWrite, trimmed } from "../informer/trimmed.js";
+import type { Projection } from "../informer/informer.ts";
+import { refuseWrite, trimmed } from "../informer/trimmed.ts";
 
 export const ROUTED_SLICES: { readonly projection: Projection<EndpointSlice> } = {
   projection: {

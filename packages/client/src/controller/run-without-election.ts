@@ -1,6 +1,6 @@
 /** Runs a component without leader election (`leaderElect: false`). */
 import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
-import type { RunningComponent } from "./component.js";
+import type { RunningComponent } from "./component.ts";
 
 export interface UnelectedRunDependencies {
   readonly clock: Clock;

@@ -3,8 +3,8 @@ import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { matchesLabels } from "@sagong/api/selectors";
-import type { Informer } from "../informer/informer.js";
-import { BY_LABEL, BY_NAMESPACE, labelKey } from "./informer-indexes.js";
+import type { Informer } from "../informer/informer.ts";
+import { BY_LABEL, BY_NAMESPACE, labelKey } from "./informer-indexes.ts";
 
 export function selectPods(
   informer: Informer<Pod>,

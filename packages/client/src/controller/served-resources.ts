@@ -5,8 +5,8 @@
 import { isServed, type Resource } from "@sagong/api";
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
 import { CUSTOM_RESOURCE_DEFINITIONS, isConditionTrue } from "@sagong/api/kinds";
-import type { ControllerContext } from "./controller-context.js";
-import { WorkQueue } from "./work-queue.js";
+import type { ControllerContext } from "./controller-context.ts";
+import { WorkQueue } from "./work-queue.ts";
 
 export interface ResourcesChange {
   readonly added: readonly Resource[];

@@ -4,7 +4,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { assertDefined, seededRandom, silentLogger } from "@sagong/base";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { ControllerContext } from "./controller-context.js";
+import { ControllerContext } from "./controller-context.ts";
 
 let cluster: ControllerCluster;
 

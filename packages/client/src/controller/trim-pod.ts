@@ -4,7 +4,7 @@
  */
 import type { Stored } from "@sagong/api";
 import type { Container, ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
-import { refuseWrite, trimmed } from "../informer/trimmed.js";
+import { refuseWrite, trimmed } from "../informer/trimmed.ts";
 
 /** A pod without a node stays whole, because the scheduler's plugins read much more of it. */
 export function trimPod(pod: Stored<Pod>): Stored<Pod> {

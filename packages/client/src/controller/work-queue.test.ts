@@ -3,7 +3,7 @@ import { silentLogger, VirtualClock } from "@sagong/base";
 import { advanceClock, settle } from "@sagong/insight/fork";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { WorkQueue } from "./work-queue.js";
+import { WorkQueue } from "./work-queue.ts";
 
 function createQueue(work: (key: string) => Promise<void>, workers?: number) {
   const clock = new VirtualClock();

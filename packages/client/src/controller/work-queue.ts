@@ -21,7 +21,7 @@ import {
   TaskGroup,
   type Timer,
 } from "@sagong/base";
-import { type QueueMetrics, queueMetrics } from "./queue-metrics.js";
+import { type QueueMetrics, queueMetrics } from "./queue-metrics.ts";
 
 export interface WorkQueueDependencies {
   readonly clock: Clock;

@@ -1,7 +1,7 @@
 /** Writes the status of objects for controllers. */
 import { keyOf, type KubeObject, type Resource, type Stored } from "@sagong/api";
 import { mergePatchBetween } from "@sagong/api/patch";
-import type { ObjectClient } from "../object-client.js";
+import type { ObjectClient } from "../object-client.ts";
 
 interface WithStatus extends KubeObject {
   readonly status?: unknown;

@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { beforeEach, describe, expect, it } from "vitest";
-import { ZPages } from "./zpages.js";
+import { ZPages } from "./zpages.ts";
 
 const STATUSZ = "application/json;v=v1beta1;g=config.k8s.io;as=Statusz";
 let clock: VirtualClock;

@@ -14,8 +14,8 @@ import {
 } from "@sagong/fixtures/object-service-cluster";
 import { createServer } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { ObjectClient } from "../object-client.js";
-import { createGrpcObjectClient } from "./grpc-object-client.js";
+import type { ObjectClient } from "../object-client.ts";
+import { createGrpcObjectClient } from "./grpc-object-client.ts";
 
 const clock = realClock();
 const ADMIN = { commonName: "admin", organization: "system:masters" };

@@ -51,8 +51,8 @@ import type {
   UpdateOptions,
   WatchOptions,
   WriteOptions,
-} from "../object-client.js";
-import { fromJsonBytes, toJsonBytes } from "./json-bytes.js";
+} from "../object-client.ts";
+import { fromJsonBytes, toJsonBytes } from "./json-bytes.ts";
 import {
   omitUndefined,
   toObjectName,
@@ -60,9 +60,9 @@ import {
   objectOf,
   watchEventOf,
   writeOptionFields,
-} from "./object-messages.js";
-import { apiErrorOf } from "./status-trailer.js";
-import { type Write, WriteBatches } from "./write-batches.js";
+} from "./object-messages.ts";
+import { apiErrorOf } from "./status-trailer.ts";
+import { type Write, WriteBatches } from "./write-batches.ts";
 
 export interface GrpcObjectClientOptions {
   /** `https://host:port` of an API server's object service. */

@@ -1,4 +1,4 @@
 /** The object client over gRPC. */
-export { createGrpcObjectClient, GrpcObjectClient } from "./grpc-object-client.js";
-export { fromJsonBytes, toJsonBytes, toNameBytes, toObjectBytes } from "./json-bytes.js";
-export { toRpcError } from "./status-trailer.js";
+export { createGrpcObjectClient, GrpcObjectClient } from "./grpc-object-client.ts";
+export { fromJsonBytes, toJsonBytes, toNameBytes, toObjectBytes } from "./json-bytes.ts";
+export { toRpcError } from "./status-trailer.ts";

@@ -12,8 +12,8 @@ import {
   ObjectName,
   ResourceName,
 } from "@sagong/api/gen/grpc/object";
-import type { WriteOptions } from "../object-client.js";
-import { fromJsonBytes } from "./json-bytes.js";
+import type { WriteOptions } from "../object-client.ts";
+import { fromJsonBytes } from "./json-bytes.ts";
 
 export function toResourceName({
   group,

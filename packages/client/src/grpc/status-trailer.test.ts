@@ -2,7 +2,7 @@ import { ApiError, invalid, notFound, REASON_CODES, type StatusReason } from "@s
 import { RpcError, StatusCode } from "@sagong/rpc";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { apiErrorOf, STATUS_TRAILER, toRpcError } from "./status-trailer.js";
+import { apiErrorOf, STATUS_TRAILER, toRpcError } from "./status-trailer.ts";
 
 const REASONS = Object.keys(REASON_CODES) as StatusReason[]; // The keys of this table.
 

@@ -7,7 +7,7 @@ import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { type Channel, createMemoryChannel, implement, type ServerCall } from "@sagong/rpc";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { GrpcObjectClient } from "./grpc-object-client.js";
+import { GrpcObjectClient } from "./grpc-object-client.ts";
 
 const clock = realClock();
 const namespace = "default";

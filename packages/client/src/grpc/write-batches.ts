@@ -12,8 +12,8 @@ import {
 } from "@sagong/api/gen/grpc/object";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { type Channel, type CallOptions, RpcError, StatusCode } from "@sagong/rpc";
-import { fromJsonBytes } from "./json-bytes.js";
-import { apiErrorOf } from "./status-trailer.js";
+import { fromJsonBytes } from "./json-bytes.ts";
+import { apiErrorOf } from "./status-trailer.ts";
 
 export type Write = NonNullable<ObjectWrite["write"]>;
 

@@ -1,6 +1,6 @@
 /** Local copies of resources. */
-export { Informer, type InformerDependencies } from "./informer.js";
-export type { IndexDefinition } from "./object-index.js";
-export type { Projection } from "./informer.js";
-export { SharedObjects } from "./shared-objects.js";
-export { refuseWrite, trimmed } from "./trimmed.js";
+export { Informer, type InformerDependencies } from "./informer.ts";
+export type { IndexDefinition } from "./object-index.ts";
+export type { Projection } from "./informer.ts";
+export { SharedObjects } from "./shared-objects.ts";
+export { refuseWrite, trimmed } from "./trimmed.ts";

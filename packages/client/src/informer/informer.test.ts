@@ -9,9 +9,9 @@ import {
   settle,
 } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { INITIAL_EVENTS_END, type ObjectClient, type WatchOptions } from "../object-client.js";
-import { Informer } from "./informer.js";
-import { SharedObjects } from "./shared-objects.js";
+import { INITIAL_EVENTS_END, type ObjectClient, type WatchOptions } from "../object-client.ts";
+import { Informer } from "./informer.ts";
+import { SharedObjects } from "./shared-objects.ts";
 
 const clock = new VirtualClock();
 

@@ -28,10 +28,10 @@ import {
   TaskGroup,
   type Timer,
 } from "@sagong/base";
-import { INITIAL_EVENTS_END, type ObjectClient } from "../object-client.js";
-import type { IndexDefinition, ObjectIndex } from "./object-index.js";
-import { ObjectStore } from "./object-store.js";
-import type { SharedObjects } from "./shared-objects.js";
+import { INITIAL_EVENTS_END, type ObjectClient } from "../object-client.ts";
+import type { IndexDefinition, ObjectIndex } from "./object-index.ts";
+import { ObjectStore } from "./object-store.ts";
+import type { SharedObjects } from "./shared-objects.ts";
 
 export interface InformerOptions<T extends KubeObject> {
   readonly resource: Resource<T>;

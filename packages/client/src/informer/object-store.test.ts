@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { IndexDefinition } from "./object-index.js";
-import { ObjectStore } from "./object-store.js";
+import type { IndexDefinition } from "./object-index.ts";
+import { ObjectStore } from "./object-store.ts";
 
 interface ColouredItem {
   readonly id: number;

@@ -1,5 +1,5 @@
 /** The objects of an informer by `namespace/name`, with their indexes. Pure. */
-import { type IndexDefinition, ObjectIndex } from "./object-index.js";
+import { type IndexDefinition, ObjectIndex } from "./object-index.ts";
 
 export class ObjectStore<T> {
   #objects = new Map<string, T>();

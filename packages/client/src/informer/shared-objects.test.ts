@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { SharedObjects } from "./shared-objects.js";
+import { SharedObjects } from "./shared-objects.ts";
 
 const pod = (resourceVersion: string, phase = "Pending") => ({
   metadata: { name: "web", uid: "1", resourceVersion },

@@ -5,7 +5,7 @@ import {
   startAnsweringServer,
 } from "@sagong/fixtures/answering-server";
 import { afterEach, describe, expect, it } from "vitest";
-import { discover } from "./discovery.js";
+import { discover } from "./discovery.ts";
 
 const servers: AnsweringServer[] = [];
 afterEach(() => {

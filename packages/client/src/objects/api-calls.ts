@@ -14,17 +14,17 @@ import {
 } from "@sagong/api";
 import { readJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import { ConnectionError } from "../rest/connection-error.js";
+import { ConnectionError } from "../rest/connection-error.ts";
 import {
   type Channels,
   parseAnswer,
   readAnswer,
   type RestConnection,
   type RestRequest,
-} from "../rest/rest-connection.js";
-import { queryText, resourcePath } from "../rest/rest-path.js";
-import { emptyFieldSets } from "./empty-field-sets.js";
-import { splitLines } from "./split-lines.js";
+} from "../rest/rest-connection.ts";
+import { queryText, resourcePath } from "../rest/rest-path.ts";
+import { emptyFieldSets } from "./empty-field-sets.ts";
+import { splitLines } from "./split-lines.ts";
 
 export interface ListCall {
   readonly namespace?: string | undefined;

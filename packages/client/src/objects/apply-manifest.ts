@@ -2,14 +2,14 @@
 import { isApiError, type KubeObject, type ObjectKey } from "@sagong/api";
 import { mergePatch, strategicMergePatch } from "@sagong/api/patch";
 import type { Schema } from "@sagong/api/schema";
-import type { WriteCall } from "./api-calls.js";
-import { keyIn } from "./discovery.js";
-import { LAST_APPLIED, lastApplied, withLastApplied, withSecretData } from "./last-applied.js";
-import type { ManifestTarget } from "./manifest-target.js";
-import { ObjectError, withContext } from "./object-error.js";
-import type { ObjectSession } from "./object-session.js";
-import { explainRejectedPatch } from "./refused-patch.js";
-import { strategicTypeOf, threeWayPatch } from "./three-way-patch.js";
+import type { WriteCall } from "./api-calls.ts";
+import { keyIn } from "./discovery.ts";
+import { LAST_APPLIED, lastApplied, withLastApplied, withSecretData } from "./last-applied.ts";
+import type { ManifestTarget } from "./manifest-target.ts";
+import { ObjectError, withContext } from "./object-error.ts";
+import type { ObjectSession } from "./object-session.ts";
+import { explainRejectedPatch } from "./refused-patch.ts";
+import { strategicTypeOf, threeWayPatch } from "./three-way-patch.ts";
 
 /** Whether the change is only predicted, by the client or by the server. */
 export type DryRun = "none" | "client" | "server";

@@ -4,24 +4,24 @@
  */
 import { ApiError, isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
 import { assertDefined } from "@sagong/base";
-import type { RestRequest } from "../rest/rest-connection.js";
+import type { RestRequest } from "../rest/rest-connection.ts";
 import {
   type ApplyResult,
   applyManifest,
   applyOnServer,
   type ApplyOptions,
   type ServerSideOptions,
-} from "./apply-manifest.js";
-import type { ManifestTarget } from "./manifest-target.js";
-import { ObjectError } from "./object-error.js";
-import type { ObjectSession } from "./object-session.js";
-import { patchRejectionReason } from "./refused-patch.js";
+} from "./apply-manifest.ts";
+import type { ManifestTarget } from "./manifest-target.ts";
+import { ObjectError } from "./object-error.ts";
+import type { ObjectSession } from "./object-session.ts";
+import { patchRejectionReason } from "./refused-patch.ts";
 import {
   refusedRequestIndex,
   REQUEST_FIELD,
   sendTransaction,
   type TransactionResponse,
-} from "./send-transaction.js";
+} from "./send-transaction.ts";
 
 export type ApplyTogetherOptions =
   | (ApplyOptions & { readonly isServerSide: false })

@@ -2,9 +2,9 @@ import { DEPLOYMENTS, type KubeObject, PODS, SERVICES } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { findCrashReason } from "./check-pods-keep-running.js";
-import { startDeadline } from "./deadline.js";
-import type { ObjectSession } from "./object-session.js";
+import { findCrashReason } from "./check-pods-keep-running.ts";
+import { startDeadline } from "./deadline.ts";
+import type { ObjectSession } from "./object-session.ts";
 
 const clock = new VirtualClock();
 const { signal } = new AbortController();

@@ -7,12 +7,12 @@ import { type KubeObject, PODS, qualifiedResource } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
 import { delay } from "@sagong/base";
-import type { Deadline } from "./deadline.js";
-import type { ServerResource } from "./discovery.js";
-import { objectPods } from "./object-pods.js";
-import type { ObjectSession } from "./object-session.js";
-import { judgeReadiness } from "./readiness/judge-readiness.js";
-import { MOMENT_MAX_MS, SETTLED_MS } from "./readiness/stability-check.js";
+import type { Deadline } from "./deadline.ts";
+import type { ServerResource } from "./discovery.ts";
+import { objectPods } from "./object-pods.ts";
+import type { ObjectSession } from "./object-session.ts";
+import { judgeReadiness } from "./readiness/judge-readiness.ts";
+import { MOMENT_MAX_MS, SETTLED_MS } from "./readiness/stability-check.ts";
 
 /** Node.js needs 40 ms to reach the first line of a program. */
 const MOMENT_MIN_MS = 100;

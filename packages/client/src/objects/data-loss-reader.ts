@@ -18,7 +18,7 @@ import {
   type DataWrite,
   judgeDataLoss,
   type KindReference,
-} from "./judge-data-loss.js";
+} from "./judge-data-loss.ts";
 
 export interface DataSource {
   readonly calls: {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { decodeManifest } from "./decode-manifest.js";
+import { decodeManifest } from "./decode-manifest.ts";
 
 const TEXT = "kind: ConfigMap\ndata: {k: Grüße, 뗏목}\n";
 const utf16 = (text: string) => Buffer.from(text, "utf16le");

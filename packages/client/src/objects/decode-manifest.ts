@@ -1,5 +1,5 @@
 import { decodeText } from "@sagong/base";
-import { ObjectError } from "./object-error.js";
+import { ObjectError } from "./object-error.ts";
 
 /** Decodes the bytes of a manifest. Throws `ObjectError`. */
 export function decodeManifest(bytes: Uint8Array, source: string): string {

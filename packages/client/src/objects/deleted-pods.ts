@@ -1,11 +1,11 @@
 /** Finds deleted pods in the history. Their nodes keep the last lines of their logs. */
 import { isApiError, type KubeObject, type ObjectKey, PODS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { ApiCalls } from "./api-calls.js";
-import { ObjectError } from "./object-error.js";
-import { deletionsOf, historyOf } from "./object-history.js";
-import { objectPods, podSelector } from "./object-pods.js";
-import type { ObjectSession } from "./object-session.js";
+import type { ApiCalls } from "./api-calls.ts";
+import { ObjectError } from "./object-error.ts";
+import { deletionsOf, historyOf } from "./object-history.ts";
+import { objectPods, podSelector } from "./object-pods.ts";
+import type { ObjectSession } from "./object-session.ts";
 
 /** A pod at a past moment, with a client that reads its logs of that moment. */
 export interface PastPod {

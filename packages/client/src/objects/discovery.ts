@@ -4,8 +4,8 @@
  */
 import { ApiError, type ObjectKey, qualifiedResource, type Resource } from "@sagong/api";
 import { preferredVersions } from "@sagong/api/meta";
-import type { ApiCalls } from "./api-calls.js";
-import { UnknownTypeError } from "./object-error.js";
+import type { ApiCalls } from "./api-calls.ts";
+import { UnknownTypeError } from "./object-error.ts";
 
 export interface ServerResource extends Resource {
   readonly singular: string;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { emptyFieldSets } from "./empty-field-sets.js";
+import { emptyFieldSets } from "./empty-field-sets.ts";
 
 const entry = (fieldsV1: object) => ({
   manager: "a",

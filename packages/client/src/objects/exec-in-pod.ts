@@ -3,10 +3,10 @@ import { Readable } from "node:stream";
 import { PODS } from "@sagong/api";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import type { Clock, Timer } from "@sagong/base";
-import { resourcePath } from "../rest/rest-path.js";
-import type { LogSource } from "./log-sources.js";
-import { ObjectError } from "./object-error.js";
-import type { ObjectSession } from "./object-session.js";
+import { resourcePath } from "../rest/rest-path.ts";
+import type { LogSource } from "./log-sources.ts";
+import { ObjectError } from "./object-error.ts";
+import type { ObjectSession } from "./object-session.ts";
 
 export interface PodCommand {
   /** Undefined: attaches to the main process of the container. */

@@ -1,8 +1,8 @@
 import type { KubeObject } from "@sagong/api";
 import type { ContainerStatus } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import type { ApiCalls } from "./api-calls.js";
-import { explainObject } from "./explain-object.js";
+import type { ApiCalls } from "./api-calls.ts";
+import { explainObject } from "./explain-object.ts";
 
 const metadata = { name: "web", namespace: "default" };
 

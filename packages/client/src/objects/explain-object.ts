@@ -6,13 +6,13 @@
 import { isApiError, type KubeObject, PODS, qualifiedResource } from "@sagong/api";
 import type { ContainerStateTerminated, ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 import { errorCauseLines } from "@sagong/base";
-import { queryText, resourcePath } from "../rest/rest-path.js";
-import type { ServerResource } from "./discovery.js";
-import { objectEvents } from "./object-events.js";
-import { objectPods, podSelector } from "./object-pods.js";
-import type { ObjectSession } from "./object-session.js";
-import { readinessOf } from "./readiness/status-readiness.js";
-import { splitLines } from "./split-lines.js";
+import { queryText, resourcePath } from "../rest/rest-path.ts";
+import type { ServerResource } from "./discovery.ts";
+import { objectEvents } from "./object-events.ts";
+import { objectPods, podSelector } from "./object-pods.ts";
+import type { ObjectSession } from "./object-session.ts";
+import { readinessOf } from "./readiness/status-readiness.ts";
+import { splitLines } from "./split-lines.ts";
 
 const MAX_PODS = 3;
 /** Number of log lines to search for an error. A long stack trace may follow the error. */

@@ -1,8 +1,8 @@
 /** Watches objects, for commands that wait or keep something up to date (wait, delete, logs, dev). */
 import { isApiError, type ObjectKey, type Resource, type Stored } from "@sagong/api";
 import { delay } from "@sagong/base";
-import type { ListCall } from "./api-calls.js";
-import type { ObjectSession } from "./object-session.js";
+import type { ListCall } from "./api-calls.ts";
+import type { ObjectSession } from "./object-session.ts";
 
 /** Pause between two watches, in case the server ends them immediately. */
 const PAUSE_MS = 200;

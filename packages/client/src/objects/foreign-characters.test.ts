@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { ObjectError } from "./object-error.js";
-import { parseManifests } from "./parse-manifests.js";
+import { ObjectError } from "./object-error.ts";
+import { parseManifests } from "./parse-manifests.ts";
 
 const MANIFEST = `apiVersion: v1
 kind: ConfigMap

@@ -5,10 +5,10 @@
  */
 import type { Duplex } from "node:stream";
 import { PODS } from "@sagong/api";
-import { resourcePath } from "../rest/rest-path.js";
-import { openForwardedPort, PORT_FORWARD_HEADERS } from "../streaming/forwarded-port.js";
-import { SpdyConnection } from "../streaming/spdy/spdy-connection.js";
-import type { ObjectSession } from "./object-session.js";
+import { resourcePath } from "../rest/rest-path.ts";
+import { openForwardedPort, PORT_FORWARD_HEADERS } from "../streaming/forwarded-port.ts";
+import { SpdyConnection } from "../streaming/spdy/spdy-connection.ts";
+import type { ObjectSession } from "./object-session.ts";
 
 export interface PodPorts {
   /** Resolves when the API server or the pod has closed the connection. */

@@ -1,17 +1,17 @@
 /** Operations on objects of any kind, with the behaviour of kubectl, for any API server. */
-export { ApiCalls, type ListCall, type RawEvent, type Table, type TableRow } from "./api-calls.js";
+export { ApiCalls, type ListCall, type RawEvent, type Table, type TableRow } from "./api-calls.ts";
 export {
   applyManifest,
   applyOnServer,
   type ApplyResult,
   type DryRun,
   keyOfTarget,
-} from "./apply-manifest.js";
-export { applyAtomically, type ApplyTogetherOptions } from "./apply-together.js";
-export { type Deadline, startDeadline, TimeoutError } from "./deadline.js";
-export { decodeManifest } from "./decode-manifest.js";
-export { defaultContainer } from "./default-container.js";
-export { findDeletedPod, findDeletedPodsOf } from "./deleted-pods.js";
+} from "./apply-manifest.ts";
+export { applyAtomically, type ApplyTogetherOptions } from "./apply-together.ts";
+export { type Deadline, startDeadline, TimeoutError } from "./deadline.ts";
+export { decodeManifest } from "./decode-manifest.ts";
+export { defaultContainer } from "./default-container.ts";
+export { findDeletedPod, findDeletedPodsOf } from "./deleted-pods.ts";
 export {
   discover,
   formatKind,
@@ -19,51 +19,51 @@ export {
   keyIn,
   ResourceMap,
   type ServerResource,
-} from "./discovery.js";
-export { type TerminalSize, execInPod, type PodCommand } from "./exec-in-pod.js";
-export { followObject, followObjects } from "./follow-object.js";
-export { openPodPorts, type PodPorts } from "./forward-to-pod.js";
-export { jobOfCronJob } from "./job-of-cron-job.js";
-export { splitJsonStream } from "./json-stream.js";
-export { LAST_APPLIED, lastApplied } from "./last-applied.js";
-export { findLogSources, type LogSelection, type LogSource } from "./log-sources.js";
-export { type ManifestTarget, manifestTarget } from "./manifest-target.js";
-export { ObjectError, UnknownTypeError, withContext } from "./object-error.js";
-export { objectEvents } from "./object-events.js";
-export { authorText, deletionsOf, describeChanges, historyOf } from "./object-history.js";
+} from "./discovery.ts";
+export { type TerminalSize, execInPod, type PodCommand } from "./exec-in-pod.ts";
+export { followObject, followObjects } from "./follow-object.ts";
+export { openPodPorts, type PodPorts } from "./forward-to-pod.ts";
+export { jobOfCronJob } from "./job-of-cron-job.ts";
+export { splitJsonStream } from "./json-stream.ts";
+export { LAST_APPLIED, lastApplied } from "./last-applied.ts";
+export { findLogSources, type LogSelection, type LogSource } from "./log-sources.ts";
+export { type ManifestTarget, manifestTarget } from "./manifest-target.ts";
+export { ObjectError, UnknownTypeError, withContext } from "./object-error.ts";
+export { objectEvents } from "./object-events.ts";
+export { authorText, deletionsOf, describeChanges, historyOf } from "./object-history.ts";
 export type {
   ObjectDeletion,
   ObjectHistory,
   RecentChange,
   RecentChanges,
   ToldChange,
-} from "./object-history-types.js";
-export { objectPods, podSelector } from "./object-pods.js";
-export type { ObjectSession } from "./object-session.js";
-export { type Manifest, parseManifests, readManifest } from "./parse-manifests.js";
-export { momentOf, openPastSession, revisionBefore } from "./past-session.js";
-export { type Edit, patchEdited } from "./patch-edited.js";
-export { podPort } from "./pod-port.js";
-export { readDocuments } from "./read-documents.js";
-export { readRecentChanges, type RecentChangesQuery } from "./read-recent-changes.js";
-export { type ClusterUsage, readClusterUsage, readUsage } from "./read-usage.js";
-export { judgeReadiness } from "./readiness/judge-readiness.js";
-export { type PodProblem, podProblemText, podReadinessProblem } from "./readiness/pod-problem.js";
-export { countCrashes } from "./readiness/release-policy.js";
-export { createStabilityCheck } from "./readiness/stability-check.js";
-export { readinessOf } from "./readiness/status-readiness.js";
-export type { Verdict } from "./readiness/verdict.js";
-export { verdictText } from "./readiness/verdict-text.js";
-export { applyOrRecreate } from "./recreate-object.js";
-export { restartPatch } from "./restart-patch.js";
+} from "./object-history-types.ts";
+export { objectPods, podSelector } from "./object-pods.ts";
+export type { ObjectSession } from "./object-session.ts";
+export { type Manifest, parseManifests, readManifest } from "./parse-manifests.ts";
+export { momentOf, openPastSession, revisionBefore } from "./past-session.ts";
+export { type Edit, patchEdited } from "./patch-edited.ts";
+export { podPort } from "./pod-port.ts";
+export { readDocuments } from "./read-documents.ts";
+export { readRecentChanges, type RecentChangesQuery } from "./read-recent-changes.ts";
+export { type ClusterUsage, readClusterUsage, readUsage } from "./read-usage.ts";
+export { judgeReadiness } from "./readiness/judge-readiness.ts";
+export { type PodProblem, podProblemText, podReadinessProblem } from "./readiness/pod-problem.ts";
+export { countCrashes } from "./readiness/release-policy.ts";
+export { createStabilityCheck } from "./readiness/stability-check.ts";
+export { readinessOf } from "./readiness/status-readiness.ts";
+export type { Verdict } from "./readiness/verdict.ts";
+export { verdictText } from "./readiness/verdict-text.ts";
+export { applyOrRecreate } from "./recreate-object.ts";
+export { restartPatch } from "./restart-patch.ts";
 export {
   daemonSetStatus,
   deploymentStatus,
   type RolloutStatus,
   statefulSetStatus,
-} from "./rollout-status.js";
-export { refusedRequestIndex, sendTransaction } from "./send-transaction.js";
-export { splitLines } from "./split-lines.js";
+} from "./rollout-status.ts";
+export { refusedRequestIndex, sendTransaction } from "./send-transaction.ts";
+export { splitLines } from "./split-lines.ts";
 export {
   type DataHolder,
   dataKindOf,
@@ -71,20 +71,20 @@ export {
   type DataWrite,
   deletesClaims,
   judgeDataLoss,
-} from "./judge-data-loss.js";
-export { DataLossReader } from "./data-loss-reader.js";
-export { findColleagueChanges } from "./undo/find-colleague-changes.js";
-export { planUndoSince } from "./undo/plan-undo-since.js";
-export { MAX_WRITE_ATTEMPTS, rebaseOnStatus } from "./undo/rebase-on-status.js";
-export { restoreJob } from "./undo/restore-job.js";
-export { undoContents } from "./undo/undo-contents.js";
-export { planUndo, undo, type UndoPlan } from "./undo/undo-object.js";
-export { undoSince } from "./undo/undo-since.js";
+} from "./judge-data-loss.ts";
+export { DataLossReader } from "./data-loss-reader.ts";
+export { findColleagueChanges } from "./undo/find-colleague-changes.ts";
+export { planUndoSince } from "./undo/plan-undo-since.ts";
+export { MAX_WRITE_ATTEMPTS, rebaseOnStatus } from "./undo/rebase-on-status.ts";
+export { restoreJob } from "./undo/restore-job.ts";
+export { undoContents } from "./undo/undo-contents.ts";
+export { planUndo, undo, type UndoPlan } from "./undo/undo-object.ts";
+export { undoSince } from "./undo/undo-since.ts";
 export type {
   UndoSinceOptions,
   UndoSincePlan,
   UndoStep,
   UndoSubject,
-} from "./undo/undo-since-types.js";
-export { type WaitTarget, waitUntilReady } from "./wait-until-ready.js";
-export { formatReadableYaml, withoutManagedFields, yamlText } from "./yaml-text.js";
+} from "./undo/undo-since-types.ts";
+export { type WaitTarget, waitUntilReady } from "./wait-until-ready.ts";
+export { formatReadableYaml, withoutManagedFields, yamlText } from "./yaml-text.ts";

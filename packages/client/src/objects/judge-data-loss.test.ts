@@ -8,7 +8,7 @@ import {
   VOLUME_SNAPSHOTS,
 } from "@sagong/api";
 import { expect, it } from "vitest";
-import { judgeDataLoss } from "./judge-data-loss.js";
+import { judgeDataLoss } from "./judge-data-loss.ts";
 
 const SNAPSHOT = { metadata: { namespace: "shop", name: "night" } };
 const SHOP = { metadata: { name: "shop" } };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { LAST_APPLIED, lastApplied, withLastApplied } from "./last-applied.js";
+import { LAST_APPLIED, lastApplied, withLastApplied } from "./last-applied.ts";
 
 const MANIFEST = {
   kind: "ConfigMap",

@@ -6,7 +6,7 @@ import type { KubeObject } from "@sagong/api";
 import { readJson } from "@sagong/api/codec";
 import { LAST_APPLIED, withLastApplied } from "@sagong/api/managed-fields";
 import { isRecord, limitJsonDepth } from "@sagong/base";
-import { ObjectError } from "./object-error.js";
+import { ObjectError } from "./object-error.ts";
 
 export { LAST_APPLIED, withLastApplied };
 

@@ -3,11 +3,11 @@
  */
 import { PODS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { DEFAULT_CONTAINER, defaultContainer } from "./default-container.js";
-import { keyIn, type ServerResource, formatObjectName } from "./discovery.js";
-import { ObjectError } from "./object-error.js";
-import { objectPods } from "./object-pods.js";
-import type { ObjectSession } from "./object-session.js";
+import { DEFAULT_CONTAINER, defaultContainer } from "./default-container.ts";
+import { keyIn, type ServerResource, formatObjectName } from "./discovery.ts";
+import { ObjectError } from "./object-error.ts";
+import { objectPods } from "./object-pods.ts";
+import type { ObjectSession } from "./object-session.ts";
 
 export interface LogSelection {
   /** A pod, an object with pods, or a label selector. */

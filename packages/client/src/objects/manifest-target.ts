@@ -1,9 +1,9 @@
 /** Finds the resource and namespace of a manifest on the connected server. */
 import type { KubeObject } from "@sagong/api";
-import type { ServerResource } from "./discovery.js";
-import { ObjectError } from "./object-error.js";
-import type { ObjectSession } from "./object-session.js";
-import type { Manifest } from "./parse-manifests.js";
+import type { ServerResource } from "./discovery.ts";
+import { ObjectError } from "./object-error.ts";
+import type { ObjectSession } from "./object-session.ts";
+import type { Manifest } from "./parse-manifests.ts";
 
 export interface ManifestTarget {
   readonly resource: ServerResource;

@@ -1,6 +1,6 @@
 import { EVENTS, type KubeObject } from "@sagong/api";
 import type { Event } from "@sagong/api/gen/core-v1";
-import type { ApiCalls } from "./api-calls.js";
+import type { ApiCalls } from "./api-calls.ts";
 
 /** Events of an object, oldest first. */
 export async function objectEvents(

@@ -1,6 +1,6 @@
 import type { KubeObject } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { describeChanges } from "./object-history.js";
+import { describeChanges } from "./object-history.ts";
 
 interface Workload extends KubeObject {
   readonly spec: { readonly replicas: number };

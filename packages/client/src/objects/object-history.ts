@@ -3,16 +3,16 @@ import type { KubeObject, ObjectKey, Resource } from "@sagong/api";
 import type { ManagedFieldsEntry } from "@sagong/api/gen/meta-v1";
 import { changedFields } from "@sagong/api/patch";
 import { isRecord } from "@sagong/base";
-import { queryText, resourcePath } from "../rest/rest-path.js";
-import type { ApiCalls, ListCall } from "./api-calls.js";
-import { splitAnnotations } from "./controller-annotations.js";
+import { queryText, resourcePath } from "../rest/rest-path.ts";
+import type { ApiCalls, ListCall } from "./api-calls.ts";
+import { splitAnnotations } from "./controller-annotations.ts";
 import type {
   ObjectChange,
   ObjectDeletion,
   ObjectHistory,
   ToldChange,
-} from "./object-history-types.js";
-import { explainIfUnsupported } from "./past-session.js";
+} from "./object-history-types.ts";
+import { explainIfUnsupported } from "./past-session.ts";
 
 /** Default number of changes, as in the server. */
 const DEFAULT_CHANGES = 500;

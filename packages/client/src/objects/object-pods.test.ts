@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { KubeObject } from "@sagong/api";
-import type { ApiCalls } from "./api-calls.js";
-import { objectPods } from "./object-pods.js";
+import type { ApiCalls } from "./api-calls.ts";
+import { objectPods } from "./object-pods.ts";
 
 const pod = (
   name: string,

@@ -4,7 +4,7 @@ import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { selectorText } from "@sagong/api/selectors";
 import { isReady } from "@sagong/api/types";
 import { isRecord } from "@sagong/base";
-import type { ObjectSession } from "./object-session.js";
+import type { ObjectSession } from "./object-session.ts";
 
 /**
  * The pods that an object selects: ready ones first, then running ones. Within each group, pods

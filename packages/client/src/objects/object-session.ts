@@ -1,6 +1,6 @@
 import type { Clock } from "@sagong/base";
-import type { ApiCalls } from "./api-calls.js";
-import type { ResourceMap } from "./discovery.js";
+import type { ApiCalls } from "./api-calls.ts";
+import type { ResourceMap } from "./discovery.ts";
 
 /** A connection to an API server, with the namespace that commands work in. */
 export interface ObjectSession {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { ObjectError } from "./object-error.js";
-import { type Manifest, parseManifests } from "./parse-manifests.js";
+import { ObjectError } from "./object-error.ts";
+import { type Manifest, parseManifests } from "./parse-manifests.ts";
 
 const parseValidManifests = (text: string): readonly Manifest[] =>
   parseManifests(text, "web.yaml").filter((one): one is Manifest => !(one instanceof ObjectError));

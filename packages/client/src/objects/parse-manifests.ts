@@ -3,8 +3,8 @@ import type { KubeObject } from "@sagong/api";
 import { KUBERNETES_YAML, writeJson } from "@sagong/api/codec";
 import { isRecord } from "@sagong/base";
 import type { Document } from "yaml";
-import { ObjectError } from "./object-error.js";
-import { documentValue, type DocumentLocation, readDocuments } from "./read-documents.js";
+import { ObjectError } from "./object-error.ts";
+import { documentValue, type DocumentLocation, readDocuments } from "./read-documents.ts";
 
 export interface Manifest {
   readonly apiVersion: string;

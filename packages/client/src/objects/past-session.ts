@@ -1,8 +1,8 @@
 /** A session that reads the past state of the same server. Requires Sagong's API server. */
 import { isApiError } from "@sagong/api";
-import type { ApiCalls } from "./api-calls.js";
-import { ObjectError } from "./object-error.js";
-import type { ObjectSession } from "./object-session.js";
+import type { ApiCalls } from "./api-calls.ts";
+import { ObjectError } from "./object-error.ts";
+import type { ObjectSession } from "./object-session.ts";
 
 /** A past moment as resolved by the server. */
 export interface PastMoment {

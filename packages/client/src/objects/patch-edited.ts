@@ -1,9 +1,9 @@
 /** Sends an edited object as a patch, so that concurrent changes by other clients are kept. */
 import type { KubeObject } from "@sagong/api";
 import type { Schema } from "@sagong/api/schema";
-import { keyIn, type ServerResource } from "./discovery.js";
-import type { ObjectSession } from "./object-session.js";
-import { strategicTypeOf, threeWayPatch } from "./three-way-patch.js";
+import { keyIn, type ServerResource } from "./discovery.ts";
+import type { ObjectSession } from "./object-session.ts";
+import { strategicTypeOf, threeWayPatch } from "./three-way-patch.ts";
 
 export interface Edit {
   readonly resource: ServerResource;

@@ -2,7 +2,7 @@
 import type { KubeObject } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isRecord } from "@sagong/base";
-import { ObjectError } from "./object-error.js";
+import { ObjectError } from "./object-error.ts";
 
 export interface PodAndOwner {
   readonly pod: Pod;

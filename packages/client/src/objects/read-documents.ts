@@ -6,8 +6,8 @@ import { isYamlTooDeep, type YamlOptions } from "@sagong/api/codec";
 import { errorText } from "@sagong/base";
 import { normalizeYamlText, findYamlProblem } from "@sagong/base/yaml";
 import { type Document, LineCounter, parseAllDocuments } from "yaml";
-import { splitJsonStream, type TextPart } from "./json-stream.js";
-import { ObjectError } from "./object-error.js";
+import { splitJsonStream, type TextPart } from "./json-stream.ts";
+import { ObjectError } from "./object-error.ts";
 
 export interface DocumentLocation {
   readonly source: string;

@@ -1,10 +1,10 @@
 /** Reads what people and programs have changed lately. Requires Sagong's API server. */
 import { qualifiedResource, type Resource } from "@sagong/api";
-import { queryText } from "../rest/rest-path.js";
-import type { ApiCalls } from "./api-calls.js";
-import type { RecentChange, RecentChanges } from "./object-history-types.js";
-import { describeChanges } from "./object-history.js";
-import { explainIfUnsupported } from "./past-session.js";
+import { queryText } from "../rest/rest-path.ts";
+import type { ApiCalls } from "./api-calls.ts";
+import type { RecentChange, RecentChanges } from "./object-history-types.ts";
+import { describeChanges } from "./object-history.ts";
+import { explainIfUnsupported } from "./past-session.ts";
 
 export interface RecentChangesQuery {
   /** Includes the Namespace object. Default: the whole cluster. */

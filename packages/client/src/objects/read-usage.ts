@@ -1,10 +1,10 @@
 /** Reads the last hour's resource usage of the cluster, of a node, or of pods. */
 import { isApiError, NODES, PODS } from "@sagong/api";
-import type { ResourceHistory, UsageReport, UsageSeries } from "../agent/usage-history.js";
-import { queryText, resourcePath } from "../rest/rest-path.js";
-import type { ApiCalls } from "./api-calls.js";
-import { ObjectError } from "./object-error.js";
-import { explainIfUnsupported } from "./past-session.js";
+import type { ResourceHistory, UsageReport, UsageSeries } from "../agent/usage-history.ts";
+import { queryText, resourcePath } from "../rest/rest-path.ts";
+import type { ApiCalls } from "./api-calls.ts";
+import { ObjectError } from "./object-error.ts";
+import { explainIfUnsupported } from "./past-session.ts";
 
 export type UsageTarget =
   /** Without a name: all machines. */

@@ -2,7 +2,7 @@ import { ApiError, JOBS, notFound } from "@sagong/api";
 import { RECREATE } from "@sagong/api/extensions";
 import { loadSchema } from "@sagong/api/load-schema";
 import { expect, it } from "vitest";
-import { applyOrRecreate } from "./recreate-object.js";
+import { applyOrRecreate } from "./recreate-object.ts";
 
 const metadata = { name: "migrate", namespace: "shop", annotations: { [RECREATE]: "true" } };
 const job = { apiVersion: "batch/v1", kind: "Job", metadata };

@@ -2,14 +2,14 @@
 import { ifFound, isApiError, type KubeObject } from "@sagong/api";
 import { RECREATE, RECREATED_KINDS } from "@sagong/api/extensions";
 import type { Job } from "@sagong/api/gen/batch-v1";
-import { type ApplyResult, applyManifest, type ApplyOptions } from "./apply-manifest.js";
-import { startDeadline } from "./deadline.js";
-import { keyIn } from "./discovery.js";
-import { followObject } from "./follow-object.js";
-import { withLastApplied } from "./last-applied.js";
-import type { ManifestTarget } from "./manifest-target.js";
-import { ObjectError } from "./object-error.js";
-import type { ObjectSession } from "./object-session.js";
+import { type ApplyResult, applyManifest, type ApplyOptions } from "./apply-manifest.ts";
+import { startDeadline } from "./deadline.ts";
+import { keyIn } from "./discovery.ts";
+import { followObject } from "./follow-object.ts";
+import { withLastApplied } from "./last-applied.ts";
+import type { ManifestTarget } from "./manifest-target.ts";
+import { ObjectError } from "./object-error.ts";
+import type { ObjectSession } from "./object-session.ts";
 
 const IMMUTABLE = /field is immutable|may not change once set/;
 /** Maximum wait for a deletion. A cloud first has to remove its load balancer. */

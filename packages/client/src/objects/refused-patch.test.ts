@@ -1,6 +1,6 @@
 import { ApiError } from "@sagong/api";
 import { expect, it } from "vitest";
-import { explainRejectedPatch } from "./refused-patch.js";
+import { explainRejectedPatch } from "./refused-patch.ts";
 
 const target = {
   resource: { group: "apps", version: "v1", kind: "Deployment" },

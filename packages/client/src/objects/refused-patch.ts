@@ -4,7 +4,7 @@
  * nor the file. Pure.
  */
 import { ApiError, isApiError } from "@sagong/api";
-import type { ManifestTarget } from "./manifest-target.js";
+import type { ManifestTarget } from "./manifest-target.ts";
 
 export interface PatchedManifest extends Pick<ManifestTarget, "name" | "source"> {
   readonly resource: Pick<ManifestTarget["resource"], "kind" | "version">;

@@ -1,6 +1,6 @@
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { describe, expect, it } from "vitest";
-import { daemonSetStatus, deploymentStatus, statefulSetStatus } from "./rollout-status.js";
+import { daemonSetStatus, deploymentStatus, statefulSetStatus } from "./rollout-status.ts";
 
 const deployment = (status: Deployment["status"], generation = 1): Deployment => ({
   metadata: { name: "web", generation },

@@ -1,6 +1,6 @@
 /** The progress of a rollout, with the texts of kubectl. Pure. */
 import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
-import { ObjectError } from "./object-error.js";
+import { ObjectError } from "./object-error.ts";
 
 export interface RolloutStatus {
   /** Text with a final newline. */

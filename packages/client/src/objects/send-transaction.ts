@@ -1,8 +1,8 @@
 /** Sends several writes that the server stores together or not at all. Requires Sagong's API server. */
 import type { ApiError, KubeObject } from "@sagong/api";
-import type { RestRequest } from "../rest/rest-connection.js";
-import type { ApiCalls } from "./api-calls.js";
-import { explainIfUnsupported } from "./past-session.js";
+import type { RestRequest } from "../rest/rest-connection.ts";
+import type { ApiCalls } from "./api-calls.ts";
+import { explainIfUnsupported } from "./past-session.ts";
 
 export interface TransactionResponse {
   /** Store revision of all writes. 0 after a dry run. */

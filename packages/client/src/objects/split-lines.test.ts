@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { splitLines } from "./split-lines.js";
+import { splitLines } from "./split-lines.ts";
 
 it("splitLines() joins lines that are split across chunks, even within a character", async () => {
   const bytes = new TextEncoder().encode("one\n뗏목\n\nlast");

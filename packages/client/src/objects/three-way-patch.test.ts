@@ -3,7 +3,7 @@ import { loadSchema } from "@sagong/api/load-schema";
 import { strategicMergePatch } from "@sagong/api/patch";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { strategicTypeOf, threeWayPatch, type ThreeWayVersions } from "./three-way-patch.js";
+import { strategicTypeOf, threeWayPatch, type ThreeWayVersions } from "./three-way-patch.ts";
 
 const schema = loadSchema();
 const POD_SPEC = "io.k8s.api.core.v1.PodSpec";

@@ -2,8 +2,8 @@ import { ApiError } from "@sagong/api";
 import { VirtualClock } from "@sagong/base";
 import { advanceClock } from "@sagong/insight/fork";
 import { describe, expect, it } from "vitest";
-import type { ApiCalls } from "./api-calls.js";
-import { waitUntilReady } from "./wait-until-ready.js";
+import type { ApiCalls } from "./api-calls.ts";
+import { waitUntilReady } from "./wait-until-ready.ts";
 
 const deployments = { group: "apps", version: "v1", kind: "Deployment", resource: "deployments" };
 

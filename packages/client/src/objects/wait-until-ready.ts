@@ -10,18 +10,18 @@ import {
 } from "@sagong/api";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { createSecretMask, isRecord } from "@sagong/base";
-import { findCrashReason } from "./check-pods-keep-running.js";
-import { type Deadline, startDeadline } from "./deadline.js";
-import { keyIn, type ServerResource, formatObjectName } from "./discovery.js";
-import { explainObject } from "./explain-object.js";
-import { followObject } from "./follow-object.js";
-import { ObjectError } from "./object-error.js";
-import type { ObjectSession } from "./object-session.js";
+import { findCrashReason } from "./check-pods-keep-running.ts";
+import { type Deadline, startDeadline } from "./deadline.ts";
+import { keyIn, type ServerResource, formatObjectName } from "./discovery.ts";
+import { explainObject } from "./explain-object.ts";
+import { followObject } from "./follow-object.ts";
+import { ObjectError } from "./object-error.ts";
+import type { ObjectSession } from "./object-session.ts";
 import {
   type ReadinessResource,
   type Readiness,
   readinessOf,
-} from "./readiness/status-readiness.js";
+} from "./readiness/status-readiness.ts";
 
 export interface WaitTarget {
   readonly resource: ServerResource;

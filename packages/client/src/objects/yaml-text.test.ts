@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { withoutManagedFields, formatReadableYaml, yamlText } from "./yaml-text.js";
+import { withoutManagedFields, formatReadableYaml, yamlText } from "./yaml-text.ts";
 
 describe("yamlText()", () => {
   it("sorts fields, does not indent lists, and quotes ambiguous strings", () => {

@@ -24,7 +24,7 @@ import {
   readPair,
   writeFile,
   writePair,
-} from "./key-pair-files.js";
+} from "./key-pair-files.ts";
 
 export const DAY_MS = 86_400_000;
 export const CA_DAYS = 3_650;

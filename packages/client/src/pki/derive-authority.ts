@@ -6,8 +6,8 @@ import {
   X509Certificate,
 } from "node:crypto";
 import { encodeName, keyIdentifier } from "@sagong/rpc/x509";
-import { type Authority, signAuthority } from "./certificate-authority.js";
-import type { KeyPair } from "./key-pair-files.js";
+import { type Authority, signAuthority } from "./certificate-authority.ts";
+import type { KeyPair } from "./key-pair-files.ts";
 
 const P256_BYTES = 32;
 

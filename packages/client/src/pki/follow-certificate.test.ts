@@ -6,12 +6,12 @@ import { setImmediate } from "node:timers/promises";
 import { connect } from "node:tls";
 import { MetricsRegistry, silentLogger, VirtualClock } from "@sagong/base";
 import { afterEach, expect, it } from "vitest";
-import { connectWithKubeconfig } from "../connect-with-kubeconfig.js";
-import { startComponentServer } from "../controller/component-server.js";
-import { DelegatedAccess } from "../controller/delegated-access.js";
-import { followCertificate } from "./follow-certificate.js";
-import { writeKubeconfig } from "./kubeconfig-file.js";
-import { openPki } from "./pki.js";
+import { connectWithKubeconfig } from "../connect-with-kubeconfig.ts";
+import { startComponentServer } from "../controller/component-server.ts";
+import { DelegatedAccess } from "../controller/delegated-access.ts";
+import { followCertificate } from "./follow-certificate.ts";
+import { writeKubeconfig } from "./kubeconfig-file.ts";
+import { openPki } from "./pki.ts";
 
 const dir = mkdtempSync(`${tmpdir()}/sagong-followed-`);
 const kubeconfig = join(dir, "kubeconfig");

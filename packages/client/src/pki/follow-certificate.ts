@@ -3,8 +3,8 @@
  * certificate expires.
  */
 import type { Clock, Logger } from "@sagong/base";
-import type { ServingKeyPair } from "../current-certificate.js";
-import { renewCertificates } from "./renew-certificates.js";
+import type { ServingKeyPair } from "../current-certificate.ts";
+import { renewCertificates } from "./renew-certificates.ts";
 
 /** A server that can switch to another certificate for new connections. */
 export interface CertificateServer {

@@ -9,33 +9,33 @@ export {
   clusterInfoSignature,
   parseBootstrapToken,
   usableToken,
-} from "./bootstrap-token.js";
-export { CertificateAuthorities, certificatesIn } from "./certificate-authorities.js";
-export { renewAuthority } from "./certificate-authority.js";
+} from "./bootstrap-token.ts";
+export { CertificateAuthorities, certificatesIn } from "./certificate-authorities.ts";
+export { renewAuthority } from "./certificate-authority.ts";
 export {
   type AlternativeName,
   type CertificateRequest,
   readCertificateRequest,
-} from "./certificate-request.js";
-export { deriveAuthority } from "./derive-authority.js";
-export { followCertificate } from "./follow-certificate.js";
+} from "./certificate-request.ts";
+export { deriveAuthority } from "./derive-authority.ts";
+export { followCertificate } from "./follow-certificate.ts";
 export {
   type NamedUid,
   readToken,
   type SecretTokenClaims,
   signToken,
   type TokenClaims,
-} from "./json-web-token.js";
-export { isMatchingPair, type KeyPair, readPair } from "./key-pair-files.js";
+} from "./json-web-token.ts";
+export { isMatchingPair, type KeyPair, readPair } from "./key-pair-files.ts";
 export {
   KUBECONFIG_CONTEXT,
   type KubeconfigFile,
   renewKubeconfig,
   writeKubeconfig,
-} from "./kubeconfig-file.js";
-export { listCertificates, type ListedCertificate } from "./list-certificates.js";
-export { openServiceAccountKey } from "./open-sa-key.js";
-export { normalizeCertificates, parseCertificate, type PemBlock, pemBlocks } from "./pem-blocks.js";
+} from "./kubeconfig-file.ts";
+export { listCertificates, type ListedCertificate } from "./list-certificates.ts";
+export { openServiceAccountKey } from "./open-sa-key.ts";
+export { normalizeCertificates, parseCertificate, type PemBlock, pemBlocks } from "./pem-blocks.ts";
 export {
   type ClusterPki,
   FRONT_PROXY_NAME,
@@ -43,21 +43,21 @@ export {
   openFrontProxy,
   openPki,
   STORE_CERTIFICATES,
-} from "./pki.js";
-export { DATE_POLL_MS, renewCertificates } from "./renew-certificates.js";
+} from "./pki.ts";
+export { DATE_POLL_MS, renewCertificates } from "./renew-certificates.ts";
 export {
   certificateSerials,
   followRevocations,
   REVOCATIONS,
   revokeCertificates,
-} from "./revocations.js";
-export { createBoxRecipient, sealBox, type SealedBox } from "./sealed-box.js";
-export { ACCOUNT_NAME, ACCOUNT_UID, signSecretToken, TOKEN_SECRET_TYPE } from "./secret-token.js";
+} from "./revocations.ts";
+export { createBoxRecipient, sealBox, type SealedBox } from "./sealed-box.ts";
+export { ACCOUNT_NAME, ACCOUNT_UID, signSecretToken, TOKEN_SECRET_TYPE } from "./secret-token.ts";
 export {
   publicKeysIn,
   type ServiceAccountKey,
   ServiceAccountKeys,
-} from "./service-account-keys.js";
-export { readSharedKeys, type SharedKeys, writeSharedKeys } from "./shared-keys.js";
-export { signCertificateRequest } from "./sign-certificate-request.js";
-export { encodeCertificateRequest, writeCertificateRequest } from "./write-certificate-request.js";
+} from "./service-account-keys.ts";
+export { readSharedKeys, type SharedKeys, writeSharedKeys } from "./shared-keys.ts";
+export { signCertificateRequest } from "./sign-certificate-request.ts";
+export { encodeCertificateRequest, writeCertificateRequest } from "./write-certificate-request.ts";

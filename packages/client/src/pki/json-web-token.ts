@@ -5,7 +5,7 @@
  */
 import { sign, verify } from "node:crypto";
 import { limitJsonDepth } from "@sagong/base";
-import type { ServiceAccountKey } from "./service-account-keys.js";
+import type { ServiceAccountKey } from "./service-account-keys.ts";
 
 /** Claims of a token. Times are in seconds since 1970. */
 export interface TokenClaims {

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { loadKubeconfig } from "../rest/kubeconfig.js";
-import { renewKubeconfig } from "./kubeconfig-file.js";
+import { loadKubeconfig } from "../rest/kubeconfig.ts";
+import { renewKubeconfig } from "./kubeconfig-file.ts";
 
 let folder: string;
 let path: string;

@@ -7,8 +7,8 @@ import { renamePathSync, replaceFile } from "@sagong/base/real";
 import { errorText } from "@sagong/base";
 import { parseYamlFile } from "@sagong/base/yaml";
 import { type Document, isMap, isSeq, stringify, type YAMLMap } from "yaml";
-import { OBJECTS_EXTENSION, SSH_EXTENSION } from "../rest/kubeconfig.js";
-import type { KeyPair } from "./pki.js";
+import { OBJECTS_EXTENSION, SSH_EXTENSION } from "../rest/kubeconfig.ts";
+import type { KeyPair } from "./pki.ts";
 
 export interface KubeconfigFile {
   readonly server: string;

@@ -3,9 +3,9 @@ import { generateKeyPairSync, type KeyObject } from "node:crypto";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { readToken, signToken, type TokenClaims } from "./json-web-token.js";
-import { serviceAccountKeyOf } from "./service-account-keys.js";
-import { openServiceAccountKey } from "./open-sa-key.js";
+import { readToken, signToken, type TokenClaims } from "./json-web-token.ts";
+import { serviceAccountKeyOf } from "./service-account-keys.ts";
+import { openServiceAccountKey } from "./open-sa-key.ts";
 
 let dir: string;
 beforeEach(async () => {

@@ -3,7 +3,7 @@ import { createPrivateKey, generateKeyPairSync, type KeyObject } from "node:cryp
 import { linkSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { hasCode } from "@sagong/base";
-import { keyText, PkiError, writeFile } from "./key-pair-files.js";
+import { keyText, PkiError, writeFile } from "./key-pair-files.ts";
 
 /**
  * Opens or creates the key. API servers that use the same folder share the key, so they accept each

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { VirtualClock } from "@sagong/base";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type ClusterPki, makeStoreCertificates, openPki, PkiError } from "./pki.js";
+import { type ClusterPki, makeStoreCertificates, openPki, PkiError } from "./pki.ts";
 
 const DAY_MS = 86_400_000;
 

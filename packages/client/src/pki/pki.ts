@@ -16,7 +16,7 @@ import {
   openAuthority,
   type RenewalOptions,
   validityOf,
-} from "./certificate-authority.js";
+} from "./certificate-authority.ts";
 import {
   generateKeys,
   isMatchingPair,
@@ -25,10 +25,10 @@ import {
   readCertificate,
   readPair,
   writePair,
-} from "./key-pair-files.js";
+} from "./key-pair-files.ts";
 
-export type { KeyPair } from "./key-pair-files.js";
-export { PkiError } from "./key-pair-files.js";
+export type { KeyPair } from "./key-pair-files.ts";
+export { PkiError } from "./key-pair-files.ts";
 
 export interface ClusterPki {
   readonly ca: string;

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { setImmediate } from "node:timers/promises";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { afterEach, expect, it, vi } from "vitest";
-import { renewCertificates } from "./renew-certificates.js";
-import { type KeyPair, openPki } from "./pki.js";
+import { renewCertificates } from "./renew-certificates.ts";
+import { type KeyPair, openPki } from "./pki.ts";
 
 const WEEK_MS = 604_800_000;
 const dir = mkdtempSync(`${tmpdir()}/sagong-renewed-`);

@@ -5,13 +5,13 @@ import { X509Certificate } from "node:crypto";
 import { VirtualClock } from "@sagong/base";
 import { readRevokedSerials } from "@sagong/rpc/x509";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { openPki } from "./pki.js";
+import { openPki } from "./pki.ts";
 import {
   certificateSerials,
   followRevocations,
   REVOCATIONS,
   revokeCertificates,
-} from "./revocations.js";
+} from "./revocations.ts";
 
 let dir: string;
 beforeEach(() => {

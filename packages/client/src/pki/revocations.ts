@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { X509Certificate } from "node:crypto";
 import type { Clock } from "@sagong/base";
 import { readRevokedSerials, writeRevocationList } from "@sagong/rpc/x509";
-import { issuerOf } from "./issuer.js";
+import { issuerOf } from "./issuer.ts";
 
 export const REVOCATIONS = "ca.crl";
 

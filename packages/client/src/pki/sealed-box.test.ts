@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { createBoxRecipient, sealBox } from "./sealed-box.js";
+import { createBoxRecipient, sealBox } from "./sealed-box.ts";
 
 it("only the recipient can open a sealed message", () => {
   const [reader, other] = [createBoxRecipient(), createBoxRecipient()];

@@ -3,8 +3,8 @@ import type { KeyObject } from "node:crypto";
 import type { Stored } from "@sagong/api";
 import { accountUser } from "@sagong/api/access";
 import type { Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
-import { type SecretTokenClaims, signToken } from "./json-web-token.js";
-import { serviceAccountKeyOf } from "./service-account-keys.js";
+import { type SecretTokenClaims, signToken } from "./json-web-token.ts";
+import { serviceAccountKeyOf } from "./service-account-keys.ts";
 
 export const TOKEN_SECRET_TYPE = "kubernetes.io/service-account-token";
 /** Annotations on a service account token secret. */

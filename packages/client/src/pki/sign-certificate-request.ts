@@ -4,9 +4,9 @@
  */
 import { X509Certificate } from "node:crypto";
 import { writeCertificate } from "@sagong/rpc/x509";
-import type { CertificateRequest } from "./certificate-request.js";
-import { issuerOf } from "./issuer.js";
-import type { KeyPair } from "./pki.js";
+import type { CertificateRequest } from "./certificate-request.ts";
+import { issuerOf } from "./issuer.ts";
+import type { KeyPair } from "./pki.ts";
 
 export interface SigningPolicy {
   readonly nowMs: number;

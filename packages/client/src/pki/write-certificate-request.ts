@@ -19,7 +19,7 @@ import {
   SUBJECT_ALTERNATIVES,
   encodeTagged,
 } from "@sagong/rpc/x509";
-import { EXTENSION_REQUEST } from "./certificate-request.js";
+import { EXTENSION_REQUEST } from "./certificate-request.ts";
 
 export interface RequestContent {
   readonly subject: Subject;

@@ -4,7 +4,7 @@ import {
   type Entry,
   kubeconfigError,
   type MergedKubeconfig,
-} from "./merge-kubeconfigs.js";
+} from "./merge-kubeconfigs.ts";
 
 export interface ChosenContext {
   readonly name: string;

@@ -15,8 +15,8 @@ import {
   startTls,
   trustOptions,
 } from "@sagong/base/real";
-import { usesTls } from "./choose-context.js";
-import type { Kubeconfig } from "./kubeconfig.js";
+import { usesTls } from "./choose-context.ts";
+import type { Kubeconfig } from "./kubeconfig.ts";
 
 /** The limit of client-go. The kernel accepts connections even for a server that hangs. */
 const HANDSHAKE_TIMEOUT_MS = 10_000;

@@ -1,8 +1,8 @@
 /** Reads a user's `exec`, which names a program that signs in (KEP-541). Pure. */
 import { dirname, resolve } from "node:path";
 import type { Environment } from "@sagong/base/real";
-import { type ChosenContext, extensionOf, usesTls } from "./choose-context.js";
-import { kubeconfigError } from "./merge-kubeconfigs.js";
+import { type ChosenContext, extensionOf, usesTls } from "./choose-context.ts";
+import { kubeconfigError } from "./merge-kubeconfigs.ts";
 
 export interface ExecConfig {
   readonly apiVersion: string;

@@ -8,8 +8,8 @@ import type { TLSSocket } from "node:tls";
 import { VirtualClock } from "@sagong/base";
 import { testAuthority } from "@sagong/rpc/testing";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { findKubeconfig } from "./find-kubeconfig.js";
-import { RestConnection } from "./rest-connection.js";
+import { findKubeconfig } from "./find-kubeconfig.ts";
+import { RestConnection } from "./rest-connection.ts";
 
 const apiVersion = "client.authentication.k8s.io/v1beta1";
 const authority = testAuthority();

@@ -10,9 +10,9 @@ import { parseKubernetesYaml } from "@sagong/api/codec";
 import { type Clock, errorText, untilAborted } from "@sagong/base";
 import { findExecutable, readStream, realClock } from "@sagong/base/real";
 import { isTerminalFree, type StatusLine, waitForExit, withTerminal } from "@sagong/base/terminal";
-import { SignInError } from "./connection-error.js";
-import { decodeFields } from "./decode-fields.js";
-import type { ExecConfig } from "./exec-config.js";
+import { SignInError } from "./connection-error.ts";
+import { decodeFields } from "./decode-fields.ts";
+import type { ExecConfig } from "./exec-config.ts";
 
 export interface ExecCredential {
   readonly token: string | undefined;

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { findKubeconfig } from "./find-kubeconfig.js";
+import { findKubeconfig } from "./find-kubeconfig.ts";
 
 const startFolder = process.cwd();
 let home: string;

@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import { join } from "node:path";
 import { ACCOUNT_FOLDER } from "@sagong/api";
-import type { Kubeconfig } from "./kubeconfig.js";
+import type { Kubeconfig } from "./kubeconfig.ts";
 
 /** Undefined outside of a pod, and in a pod without a token. */
 export function inClusterConfig(

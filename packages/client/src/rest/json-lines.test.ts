@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 import { readJson, writeJson } from "@sagong/api/codec";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { jsonLines } from "./json-lines.js";
+import { jsonLines } from "./json-lines.ts";
 
 async function valuesOf(body: Readable): Promise<unknown[]> {
   const values: unknown[] = [];

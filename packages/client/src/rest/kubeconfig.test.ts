@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { loadKubeconfig } from "./kubeconfig.js";
+import { loadKubeconfig } from "./kubeconfig.ts";
 
 const EXTENSION = "{name: sagong.dev/objects, extension: {server: 'https://127.0.0.1:2'}}";
 

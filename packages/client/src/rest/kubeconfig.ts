@@ -7,9 +7,9 @@ import { dirname, resolve } from "node:path";
 import type { User } from "@sagong/api";
 import { errorText, isRecord } from "@sagong/base";
 import { parseProxyUrl } from "@sagong/base/real";
-import { chooseContext, type ChosenContext, extensionOf, usesTls } from "./choose-context.js";
-import type { ExecConfig } from "./exec-config.js";
-import { type Entry, kubeconfigError, mergeKubeconfigs } from "./merge-kubeconfigs.js";
+import { chooseContext, type ChosenContext, extensionOf, usesTls } from "./choose-context.ts";
+import type { ExecConfig } from "./exec-config.ts";
+import { type Entry, kubeconfigError, mergeKubeconfigs } from "./merge-kubeconfigs.ts";
 
 /**
  * Name of the extension in a cluster entry that contains the address of the gRPC object service.

@@ -3,8 +3,8 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { CONFIG_MAPS } from "@sagong/api";
 import { expect, it } from "vitest";
-import { RestConnection } from "./rest-connection.js";
-import { RestObjectClient } from "./rest-object-client.js";
+import { RestConnection } from "./rest-connection.ts";
+import { RestObjectClient } from "./rest-object-client.ts";
 
 const objectNamed = (name: string, resourceVersion: string): object => ({
   metadata: { name, resourceVersion },

@@ -5,7 +5,7 @@
 import { delimiter } from "node:path";
 import { parseKubernetesYaml } from "@sagong/api/codec";
 import { errorText, isRecord } from "@sagong/base";
-import { type Decoded, decodeFields } from "./decode-fields.js";
+import { type Decoded, decodeFields } from "./decode-fields.ts";
 
 /** An invalid kubeconfig. The message names the file, the field and the expected value. */
 export class KubeconfigError extends Error {

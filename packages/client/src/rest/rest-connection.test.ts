@@ -10,9 +10,9 @@ import { VirtualClock } from "@sagong/base";
 import { testAuthority } from "@sagong/rpc/testing";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { type WebSocket, WebSocketServer } from "ws";
-import { createAgent } from "./create-agent.js";
-import type { Kubeconfig } from "./kubeconfig.js";
-import { RestConnection } from "./rest-connection.js";
+import { createAgent } from "./create-agent.ts";
+import type { Kubeconfig } from "./kubeconfig.ts";
+import { RestConnection } from "./rest-connection.ts";
 
 let asked: string[];
 let tokens: (string | undefined)[];

@@ -19,15 +19,15 @@ import type { Status } from "@sagong/api/gen/meta-v1";
 import { delay, errorText, hasCode, untilAborted } from "@sagong/base";
 import { readStream, realClock } from "@sagong/base/real";
 import type { WebSocket } from "ws";
-import type { ServingKeyPair } from "../current-certificate.js";
-import { waitForUpgrade } from "../streaming/upgrade-response.js";
-import { openChannels } from "../streaming/websocket-channels.js";
-import { ConnectionError } from "./connection-error.js";
-import { createAgent, tlsOptionsOf } from "./create-agent.js";
-import { type ExecCredential, ExecPlugin, type ExecPluginOptions } from "./exec-plugin.js";
-import type { Kubeconfig } from "./kubeconfig.js";
-import { userHeaders } from "./user-headers.js";
-import { warningsOf } from "./warnings.js";
+import type { ServingKeyPair } from "../current-certificate.ts";
+import { waitForUpgrade } from "../streaming/upgrade-response.ts";
+import { openChannels } from "../streaming/websocket-channels.ts";
+import { ConnectionError } from "./connection-error.ts";
+import { createAgent, tlsOptionsOf } from "./create-agent.ts";
+import { type ExecCredential, ExecPlugin, type ExecPluginOptions } from "./exec-plugin.ts";
+import type { Kubeconfig } from "./kubeconfig.ts";
+import { userHeaders } from "./user-headers.ts";
+import { warningsOf } from "./warnings.ts";
 
 export interface RestConnectionOptions extends ExecPluginOptions {
   /** Called for each request. Returns the certificate for new connections. */

@@ -6,9 +6,9 @@ import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { objectClientSuite } from "@sagong/fixtures/object-client-suite";
 import { openMemoryCluster } from "@sagong/insight/fork";
-import { openPki } from "../pki/pki.js";
-import { RestConnection } from "./rest-connection.js";
-import { RestObjectClient } from "./rest-object-client.js";
+import { openPki } from "../pki/pki.ts";
+import { RestConnection } from "./rest-connection.ts";
+import { RestObjectClient } from "./rest-object-client.ts";
 
 objectClientSuite("RestObjectClient", async () => {
   const clock = realClock();

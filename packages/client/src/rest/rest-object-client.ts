@@ -28,10 +28,10 @@ import {
   type UpdateOptions,
   type WatchOptions,
   type WriteOptions,
-} from "../object-client.js";
-import { jsonLines } from "./json-lines.js";
-import type { RestConnection } from "./rest-connection.js";
-import { queryText, resourcePath } from "./rest-path.js";
+} from "../object-client.ts";
+import { jsonLines } from "./json-lines.ts";
+import type { RestConnection } from "./rest-connection.ts";
+import { queryText, resourcePath } from "./rest-path.ts";
 
 const PATCH_MEDIA_TYPES: Readonly<Record<PatchOptions["type"], string>> = {
   json: "application/json-patch+json",

@@ -1,6 +1,6 @@
 import { DEPLOYMENTS, NODES, PODS } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { queryText, resourcePath } from "./rest-path.js";
+import { queryText, resourcePath } from "./rest-path.ts";
 
 describe("resourcePath()", () => {
   it("distinguishes core from named groups, and namespaced from cluster-scoped", () => {

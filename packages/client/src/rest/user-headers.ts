@@ -4,7 +4,7 @@
  * (transport.NewImpersonatingRoundTripper). Pure.
  */
 import type { User } from "@sagong/api";
-import { encodeHeaderValue } from "./header-values.js";
+import { encodeHeaderValue } from "./header-values.ts";
 
 /** Characters that are allowed in header names (RFC 9110 §5.6.2), except the escape character. */
 const PLAIN = /^[\w!#$&'*+.^`|~-]$/;

@@ -1,8 +1,8 @@
 import { ApiError } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { withContext } from "../objects/object-error.js";
-import { ConnectionError } from "../rest/connection-error.js";
-import { CommandError, CommandErrors, errorLine, unexpectedArgumentsError } from "./errors.js";
+import { withContext } from "../objects/object-error.ts";
+import { ConnectionError } from "../rest/connection-error.ts";
+import { CommandError, CommandErrors, errorLine, unexpectedArgumentsError } from "./errors.ts";
 
 const invalid = (...fields: string[]): ApiError =>
   ApiError.fromStatus({

@@ -5,8 +5,8 @@
  */
 import { ApiError } from "@sagong/api";
 import { hasCode } from "@sagong/base";
-import { ObjectError } from "../objects/object-error.js";
-import { ConnectionError, SignInError } from "../rest/connection-error.js";
+import { ObjectError } from "../objects/object-error.ts";
+import { ConnectionError, SignInError } from "../rest/connection-error.ts";
 
 /** An error of a command. The message is one sentence without a prefix. */
 export class CommandError extends ObjectError {

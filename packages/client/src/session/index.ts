@@ -6,17 +6,17 @@ export {
   ExitCodeError,
   throwAll,
   unexpectedArgumentsError,
-} from "./errors.js";
-export { LogFollower } from "./log-follower.js";
+} from "./errors.ts";
+export { LogFollower } from "./log-follower.ts";
 export {
   type ConnectionFlags,
   openSession,
   printContext,
   type Session,
   withImpersonation,
-} from "./open-session.js";
-export { type FileFlags, readManifests, readTargets, requireFiles } from "./read-manifests.js";
-export { RELEASE_CONTENT_BYTES_MAX, unpackReleaseContent } from "./release-content.js";
-export { runForOutput } from "./run-for-output.js";
-export { withSignal } from "./with-signal.js";
-export { withTimeout } from "./with-timeout.js";
+} from "./open-session.ts";
+export { type FileFlags, readManifests, readTargets, requireFiles } from "./read-manifests.ts";
+export { RELEASE_CONTENT_BYTES_MAX, unpackReleaseContent } from "./release-content.ts";
+export { runForOutput } from "./run-for-output.ts";
+export { withSignal } from "./with-signal.ts";
+export { withTimeout } from "./with-timeout.ts";

@@ -1,8 +1,8 @@
 import { Readable } from "node:stream";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import type { ObjectSession } from "../objects/object-session.js";
-import { LogFollower } from "./log-follower.js";
+import type { ObjectSession } from "../objects/object-session.ts";
+import { LogFollower } from "./log-follower.ts";
 
 const podWith = (name: string, ...runs: readonly string[]): Pod => ({
   metadata: { name, namespace: "shop", uid: name },

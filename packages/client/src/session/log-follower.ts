@@ -5,10 +5,10 @@
  */
 import { isApiError, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { LogSource } from "../objects/log-sources.js";
-import type { ObjectSession } from "../objects/object-session.js";
-import { splitLines } from "../objects/split-lines.js";
-import { queryText, resourcePath } from "../rest/rest-path.js";
+import type { LogSource } from "../objects/log-sources.ts";
+import type { ObjectSession } from "../objects/object-session.ts";
+import { splitLines } from "../objects/split-lines.ts";
+import { queryText, resourcePath } from "../rest/rest-path.ts";
 
 /** Maximum number of logs that are followed at the same time. Each needs a stream of the server. */
 const MAX_FOLLOWED = 1_000;

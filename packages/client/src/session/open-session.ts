@@ -1,12 +1,12 @@
 /** A command's connection to an API server, together with its terminal. */
 import { realClock } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
-import { ApiCalls } from "../objects/api-calls.js";
-import { discover } from "../objects/discovery.js";
-import type { ObjectSession } from "../objects/object-session.js";
-import type { Kubeconfig } from "../rest/kubeconfig.js";
-import type { RestConnection } from "../rest/rest-connection.js";
-import { CommandError } from "./errors.js";
+import { ApiCalls } from "../objects/api-calls.ts";
+import { discover } from "../objects/discovery.ts";
+import type { ObjectSession } from "../objects/object-session.ts";
+import type { Kubeconfig } from "../rest/kubeconfig.ts";
+import type { RestConnection } from "../rest/rest-connection.ts";
+import { CommandError } from "./errors.ts";
 
 export interface ConnectionFlags {
   readonly kubeconfig?: string;

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { readManifests } from "./read-manifests.js";
+import { readManifests } from "./read-manifests.ts";
 
 let folder: string;
 const map = (name: string): string =>

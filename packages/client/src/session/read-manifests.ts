@@ -7,12 +7,12 @@ import { extname, join } from "node:path";
 import { errorText } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import { DEPLOY_FOLDER, type Io } from "@sagong/base/terminal";
-import { decodeManifest } from "../objects/decode-manifest.js";
-import { type ManifestTarget, manifestTarget } from "../objects/manifest-target.js";
-import { ObjectError } from "../objects/object-error.js";
-import { type Manifest, parseManifests } from "../objects/parse-manifests.js";
-import { CommandError, throwAll, unexpectedArgumentsError } from "./errors.js";
-import type { Session } from "./open-session.js";
+import { decodeManifest } from "../objects/decode-manifest.ts";
+import { type ManifestTarget, manifestTarget } from "../objects/manifest-target.ts";
+import { ObjectError } from "../objects/object-error.ts";
+import { type Manifest, parseManifests } from "../objects/parse-manifests.ts";
+import { CommandError, throwAll, unexpectedArgumentsError } from "./errors.ts";
+import type { Session } from "./open-session.ts";
 
 export interface FileFlags {
   /** Files, folders, patterns for either (`apps/*.yaml`), or `-` for standard input. */

@@ -1,7 +1,7 @@
 /** Runs another program and collects its output. */
 import { execFile } from "node:child_process";
 import { type Io, isInstalled } from "@sagong/base/terminal";
-import { CommandError } from "./errors.js";
+import { CommandError } from "./errors.ts";
 
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
 

@@ -1,4 +1,4 @@
-import type { Session } from "./open-session.js";
+import type { Session } from "./open-session.ts";
 
 /** The same session, whose requests and waits also end with this signal. */
 export function withSignal(session: Session, more: AbortSignal): Session {

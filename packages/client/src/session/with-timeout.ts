@@ -1,6 +1,6 @@
-import { startDeadline } from "../objects/deadline.js";
-import { CommandError } from "./errors.js";
-import type { Session } from "./open-session.js";
+import { startDeadline } from "../objects/deadline.ts";
+import { CommandError } from "./errors.ts";
+import type { Session } from "./open-session.ts";
 
 /**
  * Runs `work` with a signal. After `ms`, aborts the signal and rejects with `message()`. An `ms` of

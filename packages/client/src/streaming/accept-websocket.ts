@@ -1,7 +1,7 @@
 /** Accepts a WebSocket on the connection of an HTTP request, with methods to read and send messages. */
 import type { HttpRequest } from "@sagong/rpc";
 import type { WebSocket } from "ws";
-import { completeHandshake, type HandshakeOptions } from "./websocket-handshake.js";
+import { completeHandshake, type HandshakeOptions } from "./websocket-handshake.ts";
 
 export interface AcceptedSocket {
   /** Ends when the client disconnects. */

@@ -1,7 +1,7 @@
 /** The streams of a command in a container: exec and attach (kubelet, pkg/cri/streaming/remotecommand). */
 import type { Duplex } from "node:stream";
-import { PORT_FORWARD_HEADERS } from "./forwarded-port.js";
-import type { SpdyConnection } from "./spdy/spdy-connection.js";
+import { PORT_FORWARD_HEADERS } from "./forwarded-port.ts";
+import type { SpdyConnection } from "./spdy/spdy-connection.ts";
 
 /** Names of the streams. Over WebSockets, the index is the number of the channel. */
 export const COMMAND_STREAMS = ["stdin", "stdout", "stderr", "error", "resize"] as const;

@@ -1,7 +1,7 @@
 import { duplexPair } from "node:stream";
 import { expect, it } from "vitest";
-import { openForwardedPort } from "./forwarded-port.js";
-import { SpdyConnection, type SpdyStream } from "./spdy/spdy-connection.js";
+import { openForwardedPort } from "./forwarded-port.ts";
+import { SpdyConnection, type SpdyStream } from "./spdy/spdy-connection.ts";
 
 it.each([
   ["ends the data at once", (data: SpdyStream | undefined) => data?.end()],

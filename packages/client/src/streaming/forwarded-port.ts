@@ -5,7 +5,7 @@
  */
 import type { Duplex } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
-import type { SpdyConnection } from "./spdy/spdy-connection.js";
+import type { SpdyConnection } from "./spdy/spdy-connection.ts";
 
 export interface ForwardedPort {
   readonly data: Duplex;

@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
-import { type ChannelOptions, openChannels } from "./websocket-channels.js";
+import { type ChannelOptions, openChannels } from "./websocket-channels.ts";
 
 const open: WebSocketServer[] = [];
 afterEach(() => {

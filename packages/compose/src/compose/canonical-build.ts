@@ -1,13 +1,13 @@
 /** Converts `build` to its canonical form, with resolved paths and maps in place of lists. Pure. */
-import { isRemoteContext } from "../build.js";
-import { memberPath, unexpectedValueError } from "../source/fields.js";
+import { isRemoteContext } from "../build.ts";
+import { memberPath, unexpectedValueError } from "../source/fields.ts";
 import {
   isSourceList,
   isSourceMap,
   mapEntries,
   type SourceMap,
   type SourceTree,
-} from "../source/source-tree.js";
+} from "../source/source-tree.ts";
 
 /** Prefix of an additional context that is the image of a service. */
 export const SERVICE_PREFIX = "service:";

@@ -1,5 +1,5 @@
 /** Converts the top level of a compose file to the form in which files are merged. Pure. */
-import { Fields } from "../source/fields.js";
+import { Fields } from "../source/fields.ts";
 import {
   asMap,
   entryOf,
@@ -7,8 +7,8 @@ import {
   mapEntries,
   type SourceMap,
   type SourceTree,
-} from "../source/source-tree.js";
-import { canonicalService, type ServiceContext } from "./canonical-service.js";
+} from "../source/source-tree.ts";
+import { canonicalService, type ServiceContext } from "./canonical-service.ts";
 
 const PARTS = ["volumes", "networks", "configs", "secrets"] as const;
 const VALID_NAME = /^[\w.-]+$/;

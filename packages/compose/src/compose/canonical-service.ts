@@ -3,18 +3,18 @@
  * field by field. Short forms become long forms, and paths are resolved. A list becomes a map if
  * its later entries replace earlier ones. complete-service.ts does the rest after the merge. Pure.
  */
-import { Fields, memberPath, unexpectedValueError } from "../source/fields.js";
-import type { Remarks } from "../source/remarks.js";
-import type { SourceFiles } from "../source/source-files.js";
+import { Fields, memberPath, unexpectedValueError } from "../source/fields.ts";
+import type { Remarks } from "../source/remarks.ts";
+import type { SourceFiles } from "../source/source-files.ts";
 import {
   isSourceList,
   isSourceMap,
   mapEntries,
   type SourceMap,
   type SourceTree,
-} from "../source/source-tree.js";
-import { canonicalBuild } from "./canonical-build.js";
-import { expandPortShorthand, expandVolumeShorthand } from "./short-forms.js";
+} from "../source/source-tree.ts";
+import { canonicalBuild } from "./canonical-build.ts";
+import { expandPortShorthand, expandVolumeShorthand } from "./short-forms.ts";
 
 export interface ServiceContext {
   readonly path: string;

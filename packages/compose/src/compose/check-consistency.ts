@@ -3,11 +3,11 @@
  * refuses such a project. Sagong runs it with a warning, unless the project could never start.
  * Pure.
  */
-import { Fields, unexpectedValueError } from "../source/fields.js";
-import { sizeQuantity } from "../source/quantities.js";
-import type { Remarks } from "../source/remarks.js";
-import { asMap, type SourceMap } from "../source/source-tree.js";
-import { entriesOf } from "./canonical-service.js";
+import { Fields, unexpectedValueError } from "../source/fields.ts";
+import { sizeQuantity } from "../source/quantities.ts";
+import type { Remarks } from "../source/remarks.ts";
+import { asMap, type SourceMap } from "../source/source-tree.ts";
+import { entriesOf } from "./canonical-service.ts";
 
 interface ProjectSections {
   readonly services: SourceMap;

@@ -3,10 +3,10 @@
  * Compose also refuses a project with a missing reference. Pure.
  */
 import { didYouMean } from "@sagong/base";
-import { type Fields, unexpectedValueError } from "../source/fields.js";
-import type { SourceMap } from "../source/source-tree.js";
-import { entriesOf } from "./canonical-service.js";
-import type { ComposeProject } from "./load-project.js";
+import { type Fields, unexpectedValueError } from "../source/fields.ts";
+import type { SourceMap } from "../source/source-tree.ts";
+import { entriesOf } from "./canonical-service.ts";
+import type { ComposeProject } from "./load-project.ts";
 
 interface Reference {
   readonly at: string;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { importInMemory } from "../testing/imported.js";
+import { importInMemory } from "../testing/imported.ts";
 
 const importWith = (fields: string) => importInMemory(`services: {web: {image: x, ${fields}}}`);
 

@@ -1,6 +1,6 @@
 /** Checks fields for which Compose allows only certain values. Other values would be ignored. Pure. */
-import { type Fields, unexpectedValueError } from "../source/fields.js";
-import { entriesOf } from "./canonical-service.js";
+import { type Fields, unexpectedValueError } from "../source/fields.ts";
+import { entriesOf } from "./canonical-service.ts";
 
 interface ValueRule {
   readonly allowed: RegExp;

@@ -2,11 +2,11 @@
  * Chooses the files and variables of a project like the command `docker compose`. Pure except for
  * the files that it reads.
  */
-import { ImportError } from "../source/import-error.js";
-import { Remarks } from "../source/remarks.js";
-import type { SourceFiles } from "../source/source-files.js";
-import { parseDotenv } from "./dotenv.js";
-import type { Variables } from "./interpolate.js";
+import { ImportError } from "../source/import-error.ts";
+import { Remarks } from "../source/remarks.ts";
+import type { SourceFiles } from "../source/source-files.ts";
+import { parseDotenv } from "./dotenv.ts";
+import type { Variables } from "./interpolate.ts";
 
 /** Compose's default file names, in its order. */
 export const COMPOSE_NAMES = [

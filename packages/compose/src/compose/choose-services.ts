@@ -1,6 +1,6 @@
 /** Chooses the services of a project that are converted. */
-import { Fields } from "../source/fields.js";
-import type { ComposeContext } from "./compose-context.js";
+import { Fields } from "../source/fields.ts";
+import type { ComposeContext } from "./compose-context.ts";
 
 export function chooseServices({
   project,

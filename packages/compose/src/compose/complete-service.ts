@@ -3,9 +3,9 @@
  * maps, reads its env files and label files, and adds the dependencies that other fields imply.
  * Pure except for the files that it reads.
  */
-import { Fields, memberPath, unexpectedValueError } from "../source/fields.js";
-import type { Remarks } from "../source/remarks.js";
-import type { SourceFiles } from "../source/source-files.js";
+import { Fields, memberPath, unexpectedValueError } from "../source/fields.ts";
+import type { Remarks } from "../source/remarks.ts";
+import type { SourceFiles } from "../source/source-files.ts";
 import {
   asMap,
   isSourceList,
@@ -13,12 +13,12 @@ import {
   mapEntries,
   type SourceMap,
   type SourceTree,
-} from "../source/source-tree.js";
-import { parseDotenv } from "./dotenv.js";
-import { variableOf, type Variables } from "./interpolate.js";
-import { PAIR_FIELDS } from "./merge-trees.js";
-import { shellWords } from "./shell-words.js";
-import type { Substitutions } from "./substitutions.js";
+} from "../source/source-tree.ts";
+import { parseDotenv } from "./dotenv.ts";
+import { variableOf, type Variables } from "./interpolate.ts";
+import { PAIR_FIELDS } from "./merge-trees.ts";
+import { shellWords } from "./shell-words.ts";
+import type { Substitutions } from "./substitutions.ts";
 
 interface CompletionContext {
   readonly isOnServers: boolean;

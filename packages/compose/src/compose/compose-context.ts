@@ -1,10 +1,10 @@
 /** The settings and the shared state of one conversion of a Compose project. */
-import type { Fields } from "../source/fields.js";
-import type { ObjectNames } from "../source/object-names.js";
-import type { Remarks } from "../source/remarks.js";
-import type { SourceFiles } from "../source/source-files.js";
-import type { Needs } from "./depends-on.js";
-import type { ComposeProject } from "./load-project.js";
+import type { Fields } from "../source/fields.ts";
+import type { ObjectNames } from "../source/object-names.ts";
+import type { Remarks } from "../source/remarks.ts";
+import type { SourceFiles } from "../source/source-files.ts";
+import type { Needs } from "./depends-on.ts";
+import type { ComposeProject } from "./load-project.ts";
 
 /** Settings for a project whose containers use the developer's own files and folders. */
 export interface LiveSettings {

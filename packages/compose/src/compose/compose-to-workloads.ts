@@ -1,36 +1,36 @@
 /** Converts a compose project to workloads. Pure except for the files that it reads. */
-import { dnsLabel, ObjectNames } from "../source/object-names.js";
-import type { Workload } from "../workload.js";
-import { checkReferences } from "./check-references.js";
-import { checkValues } from "./check-values.js";
-import { chooseServices } from "./choose-services.js";
+import { dnsLabel, ObjectNames } from "../source/object-names.ts";
+import type { Workload } from "../workload.ts";
+import { checkReferences } from "./check-references.ts";
+import { checkValues } from "./check-values.ts";
+import { chooseServices } from "./choose-services.ts";
 import type {
   ComposeContext,
   LiveSettings,
   NamedService,
   ProductionSettings,
-} from "./compose-context.js";
-import { awaitedWorkloads, needsOf } from "./depends-on.js";
-import { watchRulesOf } from "./develop.js";
-import { healthOf } from "./healthcheck.js";
-import { withKeptVolumes } from "./kept-volumes.js";
-import type { ComposeInput, ComposeProject } from "./load-project.js";
-import { backupSecretOf, withBackup } from "./service-backup.js";
-import { imageOf } from "./service-build.js";
-import { placementOf, resourcesOf, rolloutOf } from "./service-deploy.js";
-import { kernelAnnotations } from "./service-kernel.js";
-import { labelsOf } from "./service-labels.js";
-import { runPolicyOf, scheduledPolicyOf } from "./service-life.js";
-import { mountAnnotations, mountsOf } from "./service-mounts.js";
-import { workloadNetworks } from "./service-names.js";
-import { portsOf } from "./service-ports.js";
-import { productionWishesOf } from "./service-production.js";
-import { routesOf } from "./service-routes.js";
-import { scheduleOf } from "./service-schedule.js";
-import { containerSettings, podSettings, optionalField } from "./service-settings.js";
-import { userAnnotations } from "./service-user.js";
-import { variablesOf } from "./service-variables.js";
-import { reportUnsupportedFields } from "./unsupported-fields.js";
+} from "./compose-context.ts";
+import { awaitedWorkloads, needsOf } from "./depends-on.ts";
+import { watchRulesOf } from "./develop.ts";
+import { healthOf } from "./healthcheck.ts";
+import { withKeptVolumes } from "./kept-volumes.ts";
+import type { ComposeInput, ComposeProject } from "./load-project.ts";
+import { backupSecretOf, withBackup } from "./service-backup.ts";
+import { imageOf } from "./service-build.ts";
+import { placementOf, resourcesOf, rolloutOf } from "./service-deploy.ts";
+import { kernelAnnotations } from "./service-kernel.ts";
+import { labelsOf } from "./service-labels.ts";
+import { runPolicyOf, scheduledPolicyOf } from "./service-life.ts";
+import { mountAnnotations, mountsOf } from "./service-mounts.ts";
+import { workloadNetworks } from "./service-names.ts";
+import { portsOf } from "./service-ports.ts";
+import { productionWishesOf } from "./service-production.ts";
+import { routesOf } from "./service-routes.ts";
+import { scheduleOf } from "./service-schedule.ts";
+import { containerSettings, podSettings, optionalField } from "./service-settings.ts";
+import { userAnnotations } from "./service-user.ts";
+import { variablesOf } from "./service-variables.ts";
+import { reportUnsupportedFields } from "./unsupported-fields.ts";
 
 export interface ComposeOptions extends ComposeInput {
   readonly live?: LiveSettings | undefined;

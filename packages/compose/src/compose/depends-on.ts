@@ -1,6 +1,6 @@
 /** Reads `depends_on`. The loader has added the entries that `links` and other keys imply. Pure. */
 import type { AwaitedWorkload, WaitCondition } from "@sagong/api/extensions";
-import { type Fields, unexpectedValueError } from "../source/fields.js";
+import { type Fields, unexpectedValueError } from "../source/fields.ts";
 
 const CONDITIONS: Readonly<Record<string, WaitCondition>> = {
   service_started: "started",

@@ -1,7 +1,7 @@
 /** Reads `develop.watch` of a service: what happens when files of the project change. Pure. */
-import { type Fields, unexpectedValueError } from "../source/fields.js";
-import { WATCH_ACTIONS, type WatchRule } from "../workload.js";
-import { hookCommand } from "./hook-command.js";
+import { type Fields, unexpectedValueError } from "../source/fields.ts";
+import { WATCH_ACTIONS, type WatchRule } from "../workload.ts";
+import { hookCommand } from "./hook-command.ts";
 
 export function watchRulesOf(service: Fields): readonly WatchRule[] {
   const develop = service.fields("develop");

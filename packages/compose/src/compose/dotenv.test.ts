@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseDotenv } from "./dotenv.js";
+import { parseDotenv } from "./dotenv.ts";
 
 const parse = (text: string) => parseDotenv(text, { source: ".env", around: { HOME: "/root" } });
 

@@ -2,8 +2,8 @@
  * Parses files with variables (`.env`, `env_file`, `label_file`) by Compose's rules: quotes,
  * escapes, comments, `export` and references to other variables. Pure.
  */
-import { ImportError } from "../source/import-error.js";
-import { type InsertedSize, interpolate, variableOf, type Variables } from "./interpolate.js";
+import { ImportError } from "../source/import-error.ts";
+import { type InsertedSize, interpolate, variableOf, type Variables } from "./interpolate.ts";
 
 export interface DotenvOptions {
   readonly source: string;

@@ -6,8 +6,8 @@
 import { HEALTH_DEFAULTS, type HealthSettings } from "@sagong/api/extensions";
 import type { Probe } from "@sagong/api/gen/core-v1";
 import { parseDurationMs } from "@sagong/base";
-import { type Fields, unexpectedValueError } from "../source/fields.js";
-import type { NamedService } from "./compose-context.js";
+import { type Fields, unexpectedValueError } from "../source/fields.ts";
+import type { NamedService } from "./compose-context.ts";
 
 export interface ServiceHealth {
   /** Undefined if all health checks are disabled, including the image's check. */

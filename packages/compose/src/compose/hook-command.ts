@@ -1,6 +1,6 @@
 /** Reads a command that runs in a container beside the main one: `post_start`, `pre_stop`, `exec`. Pure. */
-import type { Fields } from "../source/fields.js";
-import { shellWords } from "./shell-words.js";
+import type { Fields } from "../source/fields.ts";
+import { shellWords } from "./shell-words.ts";
 
 /**
  * Shell script that enters the folder in its first argument and runs the other arguments as a

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { Remarks } from "../source/remarks.js";
-import { interpolate, interpolateTree } from "./interpolate.js";
+import { Remarks } from "../source/remarks.ts";
+import { interpolate, interpolateTree } from "./interpolate.ts";
 
 const missing: string[] = [];
 const fill = (text: string) =>

@@ -3,10 +3,10 @@
  * operators `:-`, `-`, `:+`, `+`, `:?` and `?`. The text after an operator may also contain
  * variables. `$$` is a literal dollar sign.
  */
-import { ImportError } from "../source/import-error.js";
-import type { Remarks } from "../source/remarks.js";
-import { memberPath } from "../source/fields.js";
-import { isSourceList, isSourceMap, type SourceTree } from "../source/source-tree.js";
+import { ImportError } from "../source/import-error.ts";
+import type { Remarks } from "../source/remarks.ts";
+import { memberPath } from "../source/fields.ts";
+import { isSourceList, isSourceMap, type SourceTree } from "../source/source-tree.ts";
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 

@@ -1,11 +1,11 @@
 /** Decides which folders without a named volume are claims. Pure. */
-import { dataKey } from "../source/data-files.js";
-import { Fields } from "../source/fields.js";
-import { dnsLabel } from "../source/object-names.js";
-import type { Mount, Workload } from "../workload.js";
-import { entriesOf } from "./canonical-service.js";
-import type { ComposeContext } from "./compose-context.js";
-import { CLAIM_SIZE } from "./project-volumes.js";
+import { dataKey } from "../source/data-files.ts";
+import { Fields } from "../source/fields.ts";
+import { dnsLabel } from "../source/object-names.ts";
+import type { Mount, Workload } from "../workload.ts";
+import { entriesOf } from "./canonical-service.ts";
+import type { ComposeContext } from "./compose-context.ts";
+import { CLAIM_SIZE } from "./project-volumes.ts";
 
 /** Gives the workload a claim for each of its `keptPaths`. An import keeps the volumes that it lists. */
 export function withKeptVolumes(

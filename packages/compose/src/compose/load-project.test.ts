@@ -1,7 +1,7 @@
 /** These tests cover the rules that test/compose-config observes in `docker-compose config`. */
 import { describe, expect, it } from "vitest";
-import { type ImportOptions, importFiles } from "../import-files.js";
-import { container, importInMemory, memoryFiles } from "../testing/imported.js";
+import { type ImportOptions, importFiles } from "../import-files.ts";
+import { container, importInMemory, memoryFiles } from "../testing/imported.ts";
 
 type Texts = Readonly<Record<string, string>>;
 

@@ -3,15 +3,15 @@
  * output of `docker compose config`, and test/compose-config compares the two. Pure except for the
  * files that it reads.
  */
-import { Fields } from "../source/fields.js";
-import { asMap, mapEntries, type SourceMap } from "../source/source-tree.js";
-import { checkConsistency } from "./check-consistency.js";
-import type { ChosenFiles, FileSelection } from "./choose-files.js";
-import { completeService } from "./complete-service.js";
-import type { Variables } from "./interpolate.js";
-import { FileMerger } from "./merge-files.js";
-import { projectName } from "./project-name.js";
-import type { Substitutions } from "./substitutions.js";
+import { Fields } from "../source/fields.ts";
+import { asMap, mapEntries, type SourceMap } from "../source/source-tree.ts";
+import { checkConsistency } from "./check-consistency.ts";
+import type { ChosenFiles, FileSelection } from "./choose-files.ts";
+import { completeService } from "./complete-service.ts";
+import type { Variables } from "./interpolate.ts";
+import { FileMerger } from "./merge-files.ts";
+import { projectName } from "./project-name.ts";
+import type { Substitutions } from "./substitutions.ts";
 
 export interface ComposeInput extends FileSelection {
   /** Set if the project runs on servers. */

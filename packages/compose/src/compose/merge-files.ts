@@ -3,10 +3,10 @@
  * variables, adds included projects, resolves `extends`, and applies the result on top of the
  * earlier documents. Pure except for the files that it reads.
  */
-import { Fields, memberPath, unexpectedValueError } from "../source/fields.js";
-import { ImportError } from "../source/import-error.js";
-import type { Remarks } from "../source/remarks.js";
-import type { SourceFiles } from "../source/source-files.js";
+import { Fields, memberPath, unexpectedValueError } from "../source/fields.ts";
+import { ImportError } from "../source/import-error.ts";
+import type { Remarks } from "../source/remarks.ts";
+import type { SourceFiles } from "../source/source-files.ts";
 import {
   asMap,
   entryOf,
@@ -15,15 +15,15 @@ import {
   type SourceDocument,
   type SourceMap,
   type SourcePath,
-} from "../source/source-tree.js";
-import { canonicalFile } from "./canonical-file.js";
-import { defaultEnvFile, withEnvFiles } from "./choose-files.js";
-import { interpolateTree, type Variables } from "./interpolate.js";
-import { mergeMaps, pathsBelow, withoutPaths } from "./merge-trees.js";
-import { withProjectDefaults } from "./project-defaults.js";
-import { findRepeatedValues } from "./repeated-values.js";
-import { Substitutions } from "./substitutions.js";
-import { readUnquotedValues } from "./unquoted-values.js";
+} from "../source/source-tree.ts";
+import { canonicalFile } from "./canonical-file.ts";
+import { defaultEnvFile, withEnvFiles } from "./choose-files.ts";
+import { interpolateTree, type Variables } from "./interpolate.ts";
+import { mergeMaps, pathsBelow, withoutPaths } from "./merge-trees.ts";
+import { withProjectDefaults } from "./project-defaults.ts";
+import { findRepeatedValues } from "./repeated-values.ts";
+import { Substitutions } from "./substitutions.ts";
+import { readUnquotedValues } from "./unquoted-values.ts";
 
 /** Maximum number of files that one project reads. A file that is included twice counts twice. */
 const MAX_FILES = 1_000;

@@ -7,7 +7,7 @@ import {
   type SourceMap,
   type SourcePath,
   type SourceTree,
-} from "../source/source-tree.js";
+} from "../source/source-tree.ts";
 
 /**
  * Fields that are either a map or a list of `NAME=value`. In the paths, `*` stands for the name of

@@ -9,9 +9,9 @@ import {
   mapEntries,
   type SourceMap,
   type SourceTree,
-} from "../source/source-tree.js";
-import { variableOf, type Variables } from "./interpolate.js";
-import type { Substitutions } from "./substitutions.js";
+} from "../source/source-tree.ts";
+import { variableOf, type Variables } from "./interpolate.ts";
+import type { Substitutions } from "./substitutions.ts";
 
 interface ProjectContext {
   readonly folder: string;

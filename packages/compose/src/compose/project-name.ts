@@ -1,8 +1,8 @@
 /** Chooses the name of a project like Compose. Pure. */
-import type { Remarks } from "../source/remarks.js";
-import { asMap, type SourceDocument } from "../source/source-tree.js";
-import type { ChosenFiles } from "./choose-files.js";
-import { interpolate } from "./interpolate.js";
+import type { Remarks } from "../source/remarks.ts";
+import { asMap, type SourceDocument } from "../source/source-tree.ts";
+import type { ChosenFiles } from "./choose-files.ts";
+import { interpolate } from "./interpolate.ts";
 
 /** Project name to use if the folder name contains no allowed character. */
 const FALLBACK_NAME = "default";

@@ -1,11 +1,11 @@
 /** Converts the top-level `volumes` of a project to claims, or to folders of this machine. */
-import { dataKey } from "../source/data-files.js";
-import { Fields, memberPath } from "../source/fields.js";
-import { dnsLabel } from "../source/object-names.js";
-import { sizeQuantity } from "../source/quantities.js";
-import { entryOf, isSourceMap } from "../source/source-tree.js";
-import type { Storage } from "../workload.js";
-import type { ComposeContext } from "./compose-context.js";
+import { dataKey } from "../source/data-files.ts";
+import { Fields, memberPath } from "../source/fields.ts";
+import { dnsLabel } from "../source/object-names.ts";
+import { sizeQuantity } from "../source/quantities.ts";
+import { entryOf, isSourceMap } from "../source/source-tree.ts";
+import type { Storage } from "../workload.ts";
+import type { ComposeContext } from "./compose-context.ts";
 
 /** Default size of a claim, because compose files contain no sizes. */
 export const CLAIM_SIZE = "1Gi";

@@ -2,8 +2,8 @@
  * Finds the entries that a chain of `extends` changes and then changes back. The specification lets
  * the last value count. Compose 5.5 drops it as a duplicate, and uses the one in between. Pure.
  */
-import { asMap, entryOf, type SourceMap, type SourceTree } from "../source/source-tree.js";
-import { INDEXED_FIELDS, PAIR_FIELDS, toPairList } from "./merge-trees.js";
+import { asMap, entryOf, type SourceMap, type SourceTree } from "../source/source-tree.ts";
+import { INDEXED_FIELDS, PAIR_FIELDS, toPairList } from "./merge-trees.ts";
 
 const OF_SERVICES = "services.*.";
 

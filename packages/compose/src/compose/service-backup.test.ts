@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { importInMemory } from "../testing/imported.js";
+import { importInMemory } from "../testing/imported.ts";
 
 const ON_SERVERS = { production: { servers: 3 }, environment: { RESTIC_PASSWORD: "hunter2" } };
 const SETTINGS = "repository: /mnt/backups, environment: { RESTIC_PASSWORD: }";

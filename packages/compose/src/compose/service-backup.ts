@@ -10,12 +10,12 @@ import {
   parseBackupSettings,
 } from "@sagong/api/extensions";
 import { errorText } from "@sagong/base";
-import { Fields } from "../source/fields.js";
-import { ImportError } from "../source/import-error.js";
-import { isSourceList, isSourceMap } from "../source/source-tree.js";
-import type { DataSet, Workload } from "../workload.js";
-import type { ComposeContext } from "./compose-context.js";
-import { reportMisspelledKeys } from "./service-production.js";
+import { Fields } from "../source/fields.ts";
+import { ImportError } from "../source/import-error.ts";
+import { isSourceList, isSourceMap } from "../source/source-tree.ts";
+import type { DataSet, Workload } from "../workload.ts";
+import type { ComposeContext } from "./compose-context.ts";
+import { reportMisspelledKeys } from "./service-production.ts";
 
 const KEY = "x-backup";
 

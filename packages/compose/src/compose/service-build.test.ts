@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { importFiles } from "../import-files.js";
-import { importInMemory, memoryFiles } from "../testing/imported.js";
+import { importFiles } from "../import-files.ts";
+import { importInMemory, memoryFiles } from "../testing/imported.ts";
 
 function buildOf(texts: Readonly<Record<string, string>>) {
   const paths = Object.keys(texts).filter((name) => name.endsWith(".yaml"));

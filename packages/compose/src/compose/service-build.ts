@@ -6,14 +6,14 @@ import {
   type BuildSecret,
   isRemoteContext,
   type ServiceBuild,
-} from "../build.js";
-import { Fields, memberPath, unexpectedValueError } from "../source/fields.js";
-import { ImportError } from "../source/import-error.js";
-import { sizeBytes } from "../source/quantities.js";
-import { isSecretValue } from "../source/secret-values.js";
-import { entryOf, isSourceMap } from "../source/source-tree.js";
-import { SERVICE_PREFIX } from "./canonical-build.js";
-import type { ComposeContext, NamedService } from "./compose-context.js";
+} from "../build.ts";
+import { Fields, memberPath, unexpectedValueError } from "../source/fields.ts";
+import { ImportError } from "../source/import-error.ts";
+import { sizeBytes } from "../source/quantities.ts";
+import { isSecretValue } from "../source/secret-values.ts";
+import { entryOf, isSourceMap } from "../source/source-tree.ts";
+import { SERVICE_PREFIX } from "./canonical-build.ts";
+import type { ComposeContext, NamedService } from "./compose-context.ts";
 
 type Service = Pick<NamedService, "name" | "service">;
 

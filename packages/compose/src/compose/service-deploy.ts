@@ -1,14 +1,14 @@
 /** Converts `deploy`, and the older fields for the same settings: replicas, resources, placement and updates. */
 import type { Container } from "@sagong/api/gen/core-v1";
 import { toMilliUnits, qualifiedNameErrors } from "@sagong/api/meta";
-import { type Fields, unexpectedValueError } from "../source/fields.js";
-import { NodeRules } from "../source/node-rules.js";
-import { cpuQuantity, sizeQuantity } from "../source/quantities.js";
-import { isLabelValue } from "../source/split-labels.js";
-import type { PodSettings, Rollout } from "../workload.js";
-import type { ComposeContext, LiveSettings } from "./compose-context.js";
-import { durationSeconds } from "./healthcheck.js";
-import { platformLabels } from "./service-platform.js";
+import { type Fields, unexpectedValueError } from "../source/fields.ts";
+import { NodeRules } from "../source/node-rules.ts";
+import { cpuQuantity, sizeQuantity } from "../source/quantities.ts";
+import { isLabelValue } from "../source/split-labels.ts";
+import type { PodSettings, Rollout } from "../workload.ts";
+import type { ComposeContext, LiveSettings } from "./compose-context.ts";
+import { durationSeconds } from "./healthcheck.ts";
+import { platformLabels } from "./service-platform.ts";
 
 type Quantities = Readonly<Record<string, string>>;
 

@@ -1,7 +1,7 @@
 /** Converts `dns`, `dns_search` and `dns_opt`. They add to the cluster's DNS, which resolves the services. Pure. */
 import { dnsSubdomainError, ipText, parseIp } from "@sagong/api/meta";
-import { type Fields, unexpectedValueError } from "../source/fields.js";
-import type { PodSettings } from "../workload.js";
+import { type Fields, unexpectedValueError } from "../source/fields.ts";
+import type { PodSettings } from "../workload.ts";
 
 /** Kubernetes refuses longer lists. */
 const MAX_SERVERS = 3;

@@ -1,15 +1,15 @@
 /** Converts `configs` and `secrets` of a service to files in its container. */
 import { parseIdOrName } from "@sagong/api/extensions";
-import { dataKey, readDataFiles } from "../source/data-files.js";
-import { Fields, memberPath, unexpectedValueError } from "../source/fields.js";
-import { dnsLabel } from "../source/object-names.js";
-import { isEnvFileName } from "../source/secret-values.js";
-import type { FileAccess } from "../source/source-files.js";
-import { entryOf } from "../source/source-tree.js";
-import type { DataSet, Mount, Storage } from "../workload.js";
-import { entriesOf } from "./canonical-service.js";
-import type { ComposeContext } from "./compose-context.js";
-import { externalName } from "./project-volumes.js";
+import { dataKey, readDataFiles } from "../source/data-files.ts";
+import { Fields, memberPath, unexpectedValueError } from "../source/fields.ts";
+import { dnsLabel } from "../source/object-names.ts";
+import { isEnvFileName } from "../source/secret-values.ts";
+import type { FileAccess } from "../source/source-files.ts";
+import { entryOf } from "../source/source-tree.ts";
+import type { DataSet, Mount, Storage } from "../workload.ts";
+import { entriesOf } from "./canonical-service.ts";
+import type { ComposeContext } from "./compose-context.ts";
+import { externalName } from "./project-volumes.ts";
 
 type Part = "configs" | "secrets";
 type Access = Pick<Extract<Storage, { readonly kind: "data" }>, "mode" | "owner">;

@@ -4,10 +4,10 @@ import type { Sysctl } from "@sagong/api/gen/core-v1";
 import { dnsSubdomainError } from "@sagong/api/meta";
 import { SAFE_SYSCTLS } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
-import type { Fields } from "../source/fields.js";
-import { ImportError } from "../source/import-error.js";
-import type { PodSettings } from "../workload.js";
-import { ulimitsOf } from "./service-build.js";
+import type { Fields } from "../source/fields.ts";
+import { ImportError } from "../source/import-error.ts";
+import type { PodSettings } from "../workload.ts";
+import { ulimitsOf } from "./service-build.ts";
 
 export function namespacesOf(service: Fields): PodSettings {
   const { remarks } = service;

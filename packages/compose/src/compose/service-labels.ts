@@ -1,9 +1,9 @@
 /** Converts a service's `labels` and `annotations` to pod labels and annotations. Pure. */
 import { qualifiedNameErrors } from "@sagong/api/meta";
-import type { Fields } from "../source/fields.js";
-import { splitLabels } from "../source/split-labels.js";
-import type { Workload } from "../workload.js";
-import { isTraefikLabel } from "./traefik-routes.js";
+import type { Fields } from "../source/fields.ts";
+import { splitLabels } from "../source/split-labels.ts";
+import type { Workload } from "../workload.ts";
+import { isTraefikLabel } from "./traefik-routes.ts";
 
 /** Labels for Traefik are left out, because they become routes. */
 export function labelsOf(service: Fields): Pick<Workload, "labels" | "annotations"> {

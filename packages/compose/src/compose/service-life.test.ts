@@ -1,6 +1,6 @@
 import { HEALTH_CHECK, RESTART_POLICY, WAIT_FOR } from "@sagong/api/extensions";
 import { describe, expect, it } from "vitest";
-import { container, importInMemory } from "../testing/imported.js";
+import { container, importInMemory } from "../testing/imported.ts";
 
 const annotationsOf = (object: object | undefined): Readonly<Record<string, string>> =>
   (object as { spec: { template: { metadata: { annotations: Record<string, string> } } } }).spec

@@ -1,9 +1,9 @@
 /** Converts the restart policy of a service. Pure. */
 import { parseRestartPolicy, type RestartPolicy } from "@sagong/api/extensions";
-import { type Fields, unexpectedValueError } from "../source/fields.js";
-import type { Workload } from "../workload.js";
-import type { NamedService } from "./compose-context.js";
-import { durationSeconds } from "./healthcheck.js";
+import { type Fields, unexpectedValueError } from "../source/fields.ts";
+import type { Workload } from "../workload.ts";
+import type { NamedService } from "./compose-context.ts";
+import { durationSeconds } from "./healthcheck.ts";
 
 /**
  * Alternative names for restart policies. A stopped container stays stopped under every policy, so

@@ -6,19 +6,19 @@
  */
 import { IMAGE_VOLUMES } from "@sagong/api/extensions";
 import type { Volume } from "@sagong/api/gen/core-v1";
-import { dataKey, dataSetOf, readDataFiles } from "../source/data-files.js";
-import { type Fields, unexpectedValueError } from "../source/fields.js";
-import { ImportError } from "../source/import-error.js";
-import { dnsLabel } from "../source/object-names.js";
-import { sizeQuantity } from "../source/quantities.js";
-import { isEnvFileName } from "../source/secret-values.js";
-import type { Mount, Storage } from "../workload.js";
-import { entriesOf } from "./canonical-service.js";
-import type { ComposeContext, NamedService } from "./compose-context.js";
-import { isReleasedClaim } from "./kept-volumes.js";
-import { CLAIM_SIZE, namedStorage, scratchStorage, VOLUME_LABELS } from "./project-volumes.js";
-import { fileMounts } from "./service-files.js";
-import { isVolumeSource, volumeSourcesOf } from "./volumes-from.js";
+import { dataKey, dataSetOf, readDataFiles } from "../source/data-files.ts";
+import { type Fields, unexpectedValueError } from "../source/fields.ts";
+import { ImportError } from "../source/import-error.ts";
+import { dnsLabel } from "../source/object-names.ts";
+import { sizeQuantity } from "../source/quantities.ts";
+import { isEnvFileName } from "../source/secret-values.ts";
+import type { Mount, Storage } from "../workload.ts";
+import { entriesOf } from "./canonical-service.ts";
+import type { ComposeContext, NamedService } from "./compose-context.ts";
+import { isReleasedClaim } from "./kept-volumes.ts";
+import { CLAIM_SIZE, namedStorage, scratchStorage, VOLUME_LABELS } from "./project-volumes.ts";
+import { fileMounts } from "./service-files.ts";
+import { isVolumeSource, volumeSourcesOf } from "./volumes-from.ts";
 
 type Service = Pick<NamedService, "name" | "service">;
 

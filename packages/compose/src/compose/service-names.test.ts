@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { container, importInMemory, pod } from "../testing/imported.js";
+import { container, importInMemory, pod } from "../testing/imported.ts";
 
 const LABEL = "sagong.dev/network-policy";
 const annotated = (annotations: object): object => ({

@@ -16,14 +16,14 @@ import {
   REPLICA_SUFFIX,
 } from "@sagong/api/extensions";
 import { parseIp } from "@sagong/api/meta";
-import { type Fields, unexpectedValueError } from "../source/fields.js";
-import { ImportError } from "../source/import-error.js";
-import { dnsLabel, ObjectNames } from "../source/object-names.js";
-import { isSourceList } from "../source/source-tree.js";
-import type { PodSettings, WorkloadNetwork } from "../workload.js";
-import type { ComposeContext } from "./compose-context.js";
-import { type NetworkMembership, networksOf } from "./service-networks.js";
-import { networkOwners, type Service, sharingAnnotations } from "./shared-network.js";
+import { type Fields, unexpectedValueError } from "../source/fields.ts";
+import { ImportError } from "../source/import-error.ts";
+import { dnsLabel, ObjectNames } from "../source/object-names.ts";
+import { isSourceList } from "../source/source-tree.ts";
+import type { PodSettings, WorkloadNetwork } from "../workload.ts";
+import type { ComposeContext } from "./compose-context.ts";
+import { type NetworkMembership, networksOf } from "./service-networks.ts";
+import { networkOwners, type Service, sharingAnnotations } from "./shared-network.ts";
 
 /** The address in `extra_hosts` that stands for the machine. */
 const GATEWAY = "host-gateway";

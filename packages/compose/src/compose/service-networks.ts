@@ -1,9 +1,9 @@
 /** Finds the networks of a project's services, and the services that cannot reach each other. Pure. */
 import { isPeerName, PEER_NAME_FORM } from "@sagong/api/extensions";
 import { crc32c, encodeUtf8 } from "@sagong/base";
-import { Fields, unexpectedValueError } from "../source/fields.js";
-import type { ComposeContext } from "./compose-context.js";
-import type { Service } from "./shared-network.js";
+import { Fields, unexpectedValueError } from "../source/fields.ts";
+import type { ComposeContext } from "./compose-context.ts";
+import type { Service } from "./shared-network.ts";
 
 export interface Network {
   /** The name that Docker gives it, such as `shop_default`. */

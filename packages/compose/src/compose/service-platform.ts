@@ -1,6 +1,6 @@
 /** Converts `platform` to labels that a node must have. Pure. */
-import type { Fields } from "../source/fields.js";
-import type { LiveSettings } from "./compose-context.js";
+import type { Fields } from "../source/fields.ts";
+import type { LiveSettings } from "./compose-context.ts";
 
 /** Maps Docker's architecture names to Kubernetes' names. */
 const ARCHITECTURES: ReadonlyMap<string, string> = new Map([

@@ -1,9 +1,9 @@
 /** Converts `ports` and `expose`. */
 import { parseIp } from "@sagong/api/meta";
-import { unexpectedValueError, type Fields } from "../source/fields.js";
-import type { WorkloadPort } from "../workload.js";
-import { entriesOf, MAX_RANGE } from "./canonical-service.js";
-import { expandPortShorthand } from "./short-forms.js";
+import { unexpectedValueError, type Fields } from "../source/fields.ts";
+import type { WorkloadPort } from "../workload.ts";
+import { entriesOf, MAX_RANGE } from "./canonical-service.ts";
+import { expandPortShorthand } from "./short-forms.ts";
 
 const PROTOCOLS: Readonly<Record<string, WorkloadPort["protocol"]>> = {
   tcp: "TCP",

@@ -1,10 +1,10 @@
 /** Reads the settings of a service that only matter on servers. */
 import { didYouMean } from "@sagong/base";
-import { type Fields, unexpectedValueError } from "../source/fields.js";
-import { ImportError } from "../source/import-error.js";
-import type { ProductionWishes, WorkloadPort } from "../workload.js";
-import { entriesOf } from "./canonical-service.js";
-import { isRouteHost, parseRoutePort } from "./route-parts.js";
+import { type Fields, unexpectedValueError } from "../source/fields.ts";
+import { ImportError } from "../source/import-error.ts";
+import type { ProductionWishes, WorkloadPort } from "../workload.ts";
+import { entriesOf } from "./canonical-service.ts";
+import { isRouteHost, parseRoutePort } from "./route-parts.ts";
 
 const HTTP = 80;
 const HTTPS = 443;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { importInMemory } from "../testing/imported.js";
-import { parseTraefikRule } from "./traefik-rule.js";
+import { importInMemory } from "../testing/imported.ts";
+import { parseTraefikRule } from "./traefik-rule.ts";
 
 function withLabels(labels: Readonly<Record<string, string>>): ReturnType<typeof importInMemory> {
   const named = Object.entries(labels).map(([key, value]) => `traefik.${key}=${value}`);

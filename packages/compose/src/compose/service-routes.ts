@@ -1,10 +1,10 @@
 /** Finds external HTTP routes in the settings for common reverse proxies. */
-import { Fields, memberPath } from "../source/fields.js";
-import type { Route, Workload } from "../workload.js";
-import type { ComposeContext } from "./compose-context.js";
-import { isRouteHost, isRoutePath, parseRoutePort } from "./route-parts.js";
-import { textPairs } from "./service-labels.js";
-import { traefikRoutes } from "./traefik-routes.js";
+import { Fields, memberPath } from "../source/fields.ts";
+import type { Route, Workload } from "../workload.ts";
+import type { ComposeContext } from "./compose-context.ts";
+import { isRouteHost, isRoutePath, parseRoutePort } from "./route-parts.ts";
+import { textPairs } from "./service-labels.ts";
+import { traefikRoutes } from "./traefik-routes.ts";
 
 const HTTP = 80;
 

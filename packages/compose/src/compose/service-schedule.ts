@@ -1,9 +1,9 @@
 /** Reads `x-schedule`, which makes a service a scheduled job. Pure. */
 import { cronTimes } from "@sagong/api/meta";
 import { errorText } from "@sagong/base";
-import { unexpectedValueError } from "../source/fields.js";
-import { ImportError } from "../source/import-error.js";
-import type { NamedService } from "./compose-context.js";
+import { unexpectedValueError } from "../source/fields.ts";
+import { ImportError } from "../source/import-error.ts";
+import type { NamedService } from "./compose-context.ts";
 
 const KEY = "x-schedule";
 

@@ -1,13 +1,13 @@
 /** Converts the settings of a service that have a direct equivalent in containers and pods. */
-import { type Fields, unexpectedValueError } from "../source/fields.js";
-import type { ContainerSettings, PodSettings } from "../workload.js";
-import { hookCommand } from "./hook-command.js";
-import { durationSeconds } from "./healthcheck.js";
-import { dnsOf } from "./service-dns.js";
-import { namespacesOf, runtimeClassOf, sysctlsOf } from "./service-kernel.js";
-import { hostNameSettings } from "./service-names.js";
-import { groupIdsOf, userIdsOf } from "./service-user.js";
-import { stopSignalOf } from "./stop-signal.js";
+import { type Fields, unexpectedValueError } from "../source/fields.ts";
+import type { ContainerSettings, PodSettings } from "../workload.ts";
+import { hookCommand } from "./hook-command.ts";
+import { durationSeconds } from "./healthcheck.ts";
+import { dnsOf } from "./service-dns.ts";
+import { namespacesOf, runtimeClassOf, sysctlsOf } from "./service-kernel.ts";
+import { hostNameSettings } from "./service-names.ts";
+import { groupIdsOf, userIdsOf } from "./service-user.ts";
+import { stopSignalOf } from "./stop-signal.ts";
 
 type SecurityContext = NonNullable<ContainerSettings["securityContext"]>;
 

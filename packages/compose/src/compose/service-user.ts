@@ -3,7 +3,7 @@
  * annotations, because only the node can read the image's /etc/passwd and /etc/group.
  */
 import { GROUP_ADD, parseIdOrName, RUN_AS, type UserAndGroup } from "@sagong/api/extensions";
-import { type Fields, unexpectedValueError } from "../source/fields.js";
+import { type Fields, unexpectedValueError } from "../source/fields.ts";
 
 /** Returns the ids for the container's securityContext. */
 export function userIdsOf(service: Fields): { runAsUser?: number; runAsGroup?: number } {

@@ -2,13 +2,13 @@
  * Converts `environment` and `env_file`: single variables of a container, or sets that several
  * containers share. On servers, only values that the compose file spells out can be plain.
  */
-import { type Fields, memberPath } from "../source/fields.js";
-import { dataKey } from "../source/data-files.js";
-import { dnsLabel } from "../source/object-names.js";
-import { isSecretValue } from "../source/secret-values.js";
-import type { DataSet, Workload } from "../workload.js";
-import { entriesOf } from "./canonical-service.js";
-import type { ComposeContext } from "./compose-context.js";
+import { type Fields, memberPath } from "../source/fields.ts";
+import { dataKey } from "../source/data-files.ts";
+import { dnsLabel } from "../source/object-names.ts";
+import { isSecretValue } from "../source/secret-values.ts";
+import type { DataSet, Workload } from "../workload.ts";
+import { entriesOf } from "./canonical-service.ts";
+import type { ComposeContext } from "./compose-context.ts";
 
 /** Names that a ConfigMap or Secret allows as keys. */
 const DATA_KEY = /^(?!\.\.|\.$)[\w.-]{1,253}$/;

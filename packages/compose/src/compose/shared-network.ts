@@ -3,7 +3,7 @@
  */
 import { JOIN_NETWORK, OFFER_NETWORK } from "@sagong/api/extensions";
 import { crc32c, encodeUtf8 } from "@sagong/base";
-import type { ComposeContext, NamedService } from "./compose-context.js";
+import type { ComposeContext, NamedService } from "./compose-context.ts";
 
 export type Service = Pick<NamedService, "name" | "label" | "service">;
 

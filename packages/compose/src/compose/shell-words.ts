@@ -1,6 +1,6 @@
 /** Splits a command line into arguments by Compose's rules. No shell is involved. Pure. */
-import { ImportError } from "../source/import-error.js";
-import type { Remarks } from "../source/remarks.js";
+import { ImportError } from "../source/import-error.ts";
+import type { Remarks } from "../source/remarks.ts";
 
 const PART =
   /(?<space>[ \t\r\n]+)|'(?<single>[^']*)'|"(?<double>(?:[^"\\]|\\[\s\S])*)"|(?<operator>[;&|<>])|(?<plain>\\[\s\S]|`[^`]*`|\$\([^()]*\)|[^'"\\])/y;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { cpuQuantity, sizeQuantity } from "../source/quantities.js";
-import { Remarks } from "../source/remarks.js";
-import { expandPortShorthand, expandVolumeShorthand } from "./short-forms.js";
-import { shellWords } from "./shell-words.js";
+import { cpuQuantity, sizeQuantity } from "../source/quantities.ts";
+import { Remarks } from "../source/remarks.ts";
+import { expandPortShorthand, expandVolumeShorthand } from "./short-forms.ts";
+import { shellWords } from "./shell-words.ts";
 
 describe("expandPortShorthand()", () => {
   it.each([

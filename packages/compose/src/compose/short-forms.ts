@@ -1,6 +1,6 @@
 /** Converts the short forms of ports and volumes to the long forms. Pure. */
-import { ImportError } from "../source/import-error.js";
-import type { SourceMap } from "../source/source-tree.js";
+import { ImportError } from "../source/import-error.ts";
+import type { SourceMap } from "../source/source-tree.ts";
 
 /** An address is only allowed in front of a published port, which may be empty. */
 const PORT =

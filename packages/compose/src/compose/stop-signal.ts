@@ -1,5 +1,5 @@
 /** Converts `stop_signal`. Pure. */
-import { type Fields, unexpectedValueError } from "../source/fields.js";
+import { type Fields, unexpectedValueError } from "../source/fields.ts";
 
 /** Linux's signals in the order of their numbers, from 1. */
 const SIGNALS =

@@ -2,7 +2,7 @@
  * Records which texts of a project come from variables. A text is identified by its field's name
  * and its value, because merging moves it between services and between lists and maps. Pure.
  */
-import { asMap, isSourceList, type SourceTree } from "../source/source-tree.js";
+import { asMap, isSourceList, type SourceTree } from "../source/source-tree.ts";
 
 export class Substitutions {
   /** The text as it is written, by `field=value`. */

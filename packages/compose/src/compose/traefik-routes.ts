@@ -1,9 +1,9 @@
 /** Converts Traefik labels to routes, and reports each label that has no effect. Pure. */
-import { memberPath } from "../source/fields.js";
-import type { Remarks } from "../source/remarks.js";
-import type { Route } from "../workload.js";
-import { isRouteHost, isRoutePath, parseRoutePort } from "./route-parts.js";
-import { parseTraefikRule } from "./traefik-rule.js";
+import { memberPath } from "../source/fields.ts";
+import type { Remarks } from "../source/remarks.ts";
+import type { Route } from "../workload.ts";
+import { isRouteHost, isRoutePath, parseRoutePort } from "./route-parts.ts";
+import { parseTraefikRule } from "./traefik-rule.ts";
 
 export interface TraefikContext {
   /** Path of the labels in the source. */

@@ -2,8 +2,8 @@
  * Handles unquoted scalars that Compose reads as booleans, numbers or dates. Compose passes `1.10`
  * to a program as `1.1`, and `0755` as `493`. We keep the original text, and warn. Pure.
  */
-import { memberPath } from "../source/fields.js";
-import type { Remarks } from "../source/remarks.js";
+import { memberPath } from "../source/fields.ts";
+import type { Remarks } from "../source/remarks.ts";
 import {
   entryOf,
   isSourceList,
@@ -12,7 +12,7 @@ import {
   type SourceDocument,
   type SourcePath,
   type SourceTree,
-} from "../source/source-tree.js";
+} from "../source/source-tree.ts";
 
 const BOOLEAN = /^(?:true|True|TRUE|false|False|FALSE)$/;
 const NUMBER = /^[-+]?(?:0x[\da-f]+|0o[0-7]+|0b[01]+|(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?)$/i;

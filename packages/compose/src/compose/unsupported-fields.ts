@@ -1,6 +1,6 @@
 /** Reports the fields of a service that no reader has converted. Pure. */
-import type { Fields } from "../source/fields.js";
-import type { ComposeContext } from "./compose-context.js";
+import type { Fields } from "../source/fields.ts";
+import type { ComposeContext } from "./compose-context.ts";
 
 /** Must be called after all readers. */
 export function reportUnsupportedFields(service: Fields, context: ComposeContext): void {

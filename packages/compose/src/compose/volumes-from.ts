@@ -1,7 +1,7 @@
 /** Reads `volumes_from`, with which a service borrows the volumes of other services. Pure. */
 import { didYouMean } from "@sagong/base";
-import { Fields, unexpectedValueError } from "../source/fields.js";
-import type { ComposeContext } from "./compose-context.js";
+import { Fields, unexpectedValueError } from "../source/fields.ts";
+import type { ComposeContext } from "./compose-context.ts";
 
 export interface VolumeSourceService {
   readonly name: string;

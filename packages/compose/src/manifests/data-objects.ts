@@ -1,8 +1,8 @@
 import { encodeBase64 } from "@sagong/api/codec";
 import type { ConfigMap, PersistentVolumeClaim, Secret } from "@sagong/api/gen/core-v1";
 import { encodeUtf8 } from "@sagong/base";
-import { textOf } from "../source/data-files.js";
-import type { DataSet, Storage } from "../workload.js";
+import { textOf } from "../source/data-files.ts";
+import type { DataSet, Storage } from "../workload.ts";
 
 /**
  * Creates a ConfigMap or a Secret. A Secret does not use `stringData`, because `apply` never removes

@@ -1,7 +1,7 @@
 /** Adjusts variables and mounts that Docker accepts but Kubernetes refuses. Pure. */
 import { configKeyErrors, variableNameErrors } from "@sagong/api/meta";
-import type { Remarks } from "../source/remarks.js";
-import type { Mount, Workload } from "../workload.js";
+import type { Remarks } from "../source/remarks.ts";
+import type { Mount, Workload } from "../workload.ts";
 
 export function dropInvalidSettings(workload: Workload, remarks: Remarks): Workload {
   const variables = workload.variables.filter(({ name }) => {

@@ -1,8 +1,8 @@
 /** Creates the Ingresses for the routes of a workload. Pure. */
 import { TLS_ACME } from "@sagong/api/extensions";
 import type { HTTPIngressPath, Ingress, IngressTLS } from "@sagong/api/gen/networking-v1";
-import type { Route, Workload } from "../workload.js";
-import { SITE_SERVICE_PORT, sitePortOf } from "./site-port.js";
+import type { Route, Workload } from "../workload.ts";
+import { SITE_SERVICE_PORT, sitePortOf } from "./site-port.ts";
 
 /** Sagong and Traefik refuse requests to an Ingress if they lack one of its middlewares. */
 const MIDDLEWARES = "traefik.ingress.kubernetes.io/router.middlewares";

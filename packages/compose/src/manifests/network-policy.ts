@@ -3,8 +3,8 @@
  * one network and need no policy. Pure.
  */
 import type { NetworkPolicy } from "@sagong/api/gen/networking-v1";
-import type { Workload } from "../workload.js";
-import { SITE_PORT_NAME, sitePortOf } from "./site-port.js";
+import type { Workload } from "../workload.ts";
+import { SITE_PORT_NAME, sitePortOf } from "./site-port.ts";
 
 type PolicySpec = NonNullable<NetworkPolicy["spec"]>;
 

@@ -5,9 +5,9 @@
 import type { KubeObject } from "@sagong/api";
 import { ALL_PORTS, PLACEHOLDER_PORT } from "@sagong/api/extensions";
 import type { Service } from "@sagong/api/gen/core-v1";
-import { dnsLabel, ObjectNames } from "../source/object-names.js";
-import type { StableAddress, Workload, WorkloadNetwork, WorkloadPort } from "../workload.js";
-import { SITE_PORT_NAME, SITE_SERVICE_PORT, sitePortOf } from "./site-port.js";
+import { dnsLabel, ObjectNames } from "../source/object-names.ts";
+import type { StableAddress, Workload, WorkloadNetwork, WorkloadPort } from "../workload.ts";
+import { SITE_PORT_NAME, SITE_SERVICE_PORT, sitePortOf } from "./site-port.ts";
 
 type ServicePorts = NonNullable<NonNullable<Service["spec"]>["ports"]>;
 

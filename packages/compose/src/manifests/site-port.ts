@@ -2,7 +2,7 @@
  * On servers, a route leads to a container port by its name, through a Service of its own. Old and
  * new pods then each get requests at their own number, and a new number changes no route. Pure.
  */
-import type { Workload } from "../workload.js";
+import type { Workload } from "../workload.ts";
 
 export const SITE_PORT_NAME = "http";
 export const SITE_SERVICE_PORT = 80;

@@ -14,12 +14,12 @@ import {
 import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { CronJob, Job, JobSpec } from "@sagong/api/gen/batch-v1";
 import type { Container, EnvVar, PodTemplateSpec, Probe, Volume } from "@sagong/api/gen/core-v1";
-import { ObjectNames } from "../source/object-names.js";
-import type { DataSet, Mount, Storage, Workload } from "../workload.js";
-import { claimTemplate } from "./data-objects.js";
-import { secretKeyOf } from "./fit-workload.js";
-import { policyLabels } from "./network-policy.js";
-import { SITE_PORT_NAME, sitePortOf } from "./site-port.js";
+import { ObjectNames } from "../source/object-names.ts";
+import type { DataSet, Mount, Storage, Workload } from "../workload.ts";
+import { claimTemplate } from "./data-objects.ts";
+import { secretKeyOf } from "./fit-workload.ts";
+import { policyLabels } from "./network-policy.ts";
+import { SITE_PORT_NAME, sitePortOf } from "./site-port.ts";
 
 export interface WorkloadDependencies {
   /** Name of the Secret that holds the workload's secret variables. */

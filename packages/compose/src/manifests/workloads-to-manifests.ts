@@ -3,15 +3,15 @@
  * a purpose, in a readable order. Pure.
  */
 import type { KubeObject } from "@sagong/api";
-import { ObjectNames } from "../source/object-names.js";
-import type { Remark, Remarks } from "../source/remarks.js";
-import type { DataSet, Storage, Workload } from "../workload.js";
-import { claimObject, dataObject } from "./data-objects.js";
-import { secretKeyOf } from "./fit-workload.js";
-import { ingressesOf } from "./ingress-objects.js";
-import { networkPolicyOf } from "./network-policy.js";
-import { servicesOf } from "./service-objects.js";
-import { workloadObject } from "./workload-object.js";
+import { ObjectNames } from "../source/object-names.ts";
+import type { Remark, Remarks } from "../source/remarks.ts";
+import type { DataSet, Storage, Workload } from "../workload.ts";
+import { claimObject, dataObject } from "./data-objects.ts";
+import { secretKeyOf } from "./fit-workload.ts";
+import { ingressesOf } from "./ingress-objects.ts";
+import { networkPolicyOf } from "./network-policy.ts";
+import { servicesOf } from "./service-objects.ts";
+import { workloadObject } from "./workload-object.ts";
 
 /** Related objects, which may be written to a separate file. */
 export interface ManifestFile {

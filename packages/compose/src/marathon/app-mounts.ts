@@ -1,9 +1,9 @@
 /** Converts `container.volumes`: folders of the node, persistent volumes, scratch space and secrets. */
-import { dataKey } from "../source/data-files.js";
-import type { Fields } from "../source/fields.js";
-import { dnsLabel, type ObjectNames } from "../source/object-names.js";
-import { bytesQuantity, MIB, sizeQuantity } from "../source/quantities.js";
-import type { Mount, Storage } from "../workload.js";
+import { dataKey } from "../source/data-files.ts";
+import type { Fields } from "../source/fields.ts";
+import { dnsLabel, type ObjectNames } from "../source/object-names.ts";
+import { bytesQuantity, MIB, sizeQuantity } from "../source/quantities.ts";
+import type { Mount, Storage } from "../workload.ts";
 
 export interface MountOwner {
   readonly id: string;

@@ -2,8 +2,8 @@
  * Converts `portMappings` and `portDefinitions`, and the names under which load balancers expose
  * these ports.
  */
-import type { Fields } from "../source/fields.js";
-import type { Route, Variable, WorkloadPort } from "../workload.js";
+import type { Fields } from "../source/fields.ts";
+import type { Route, Variable, WorkloadPort } from "../workload.ts";
 
 /** First port to assign to apps that let Marathon choose their ports. */
 const FIRST_FREE_PORT = 8080;

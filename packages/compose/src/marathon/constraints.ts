@@ -1,8 +1,8 @@
 /** Converts `constraints`: `[["hostname", "UNIQUE"], ["rack", "LIKE", "a|b"]]`. */
-import { type Fields, unexpectedValueError } from "../source/fields.js";
-import { NodeRules } from "../source/node-rules.js";
-import { isSourceList } from "../source/source-tree.js";
-import type { PodSettings } from "../workload.js";
+import { type Fields, unexpectedValueError } from "../source/fields.ts";
+import { NodeRules } from "../source/node-rules.ts";
+import { isSourceList } from "../source/source-tree.ts";
+import type { PodSettings } from "../workload.ts";
 
 /** Fields that Mesos provides for every agent. */
 const KNOWN_FIELDS: Readonly<Record<string, string>> = {

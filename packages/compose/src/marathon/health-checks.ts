@@ -1,8 +1,8 @@
 /** Converts `healthChecks` and `readinessChecks` to probes. */
 import type { Probe } from "@sagong/api/gen/core-v1";
-import { type Fields, unexpectedValueError } from "../source/fields.js";
-import type { ContainerSettings } from "../workload.js";
-import type { AppPorts } from "./app-ports.js";
+import { type Fields, unexpectedValueError } from "../source/fields.ts";
+import type { ContainerSettings } from "../workload.ts";
+import type { AppPorts } from "./app-ports.ts";
 
 type Probes = Pick<ContainerSettings, "livenessProbe" | "readinessProbe">;
 

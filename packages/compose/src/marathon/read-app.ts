@@ -1,16 +1,16 @@
 /** Converts one Marathon app to a workload. */
-import { Fields, memberPath } from "../source/fields.js";
-import { dnsLabel, type ObjectNames } from "../source/object-names.js";
-import { bytesQuantity, cpuQuantity, MIB } from "../source/quantities.js";
-import type { Remarks } from "../source/remarks.js";
-import { isSecretValue } from "../source/secret-values.js";
-import { isSourceMap, type SourceMap } from "../source/source-tree.js";
-import { splitLabels } from "../source/split-labels.js";
-import type { ContainerSettings, Rollout, Variable, Workload } from "../workload.js";
-import { mountsOf } from "./app-mounts.js";
-import { appPorts, routesOf } from "./app-ports.js";
-import { placementOf } from "./constraints.js";
-import { probesOf } from "./health-checks.js";
+import { Fields, memberPath } from "../source/fields.ts";
+import { dnsLabel, type ObjectNames } from "../source/object-names.ts";
+import { bytesQuantity, cpuQuantity, MIB } from "../source/quantities.ts";
+import type { Remarks } from "../source/remarks.ts";
+import { isSecretValue } from "../source/secret-values.ts";
+import { isSourceMap, type SourceMap } from "../source/source-tree.ts";
+import { splitLabels } from "../source/split-labels.ts";
+import type { ContainerSettings, Rollout, Variable, Workload } from "../workload.ts";
+import { mountsOf } from "./app-mounts.ts";
+import { appPorts, routesOf } from "./app-ports.ts";
+import { placementOf } from "./constraints.ts";
+import { probesOf } from "./health-checks.ts";
 
 export interface AppSource {
   readonly id: string;

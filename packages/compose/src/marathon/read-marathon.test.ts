@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { withAddresses } from "../addresses.js";
-import { writeManifests } from "../manifests/workloads-to-manifests.js";
-import { parseSourceDocuments } from "../parse-source-documents.js";
-import { Remarks } from "../source/remarks.js";
-import { readMarathon } from "./read-marathon.js";
+import { withAddresses } from "../addresses.ts";
+import { writeManifests } from "../manifests/workloads-to-manifests.ts";
+import { parseSourceDocuments } from "../parse-source-documents.ts";
+import { Remarks } from "../source/remarks.ts";
+import { readMarathon } from "./read-marathon.ts";
 
 function importMarathon(source: unknown): {
   readonly objects: Readonly<Record<string, object>>;

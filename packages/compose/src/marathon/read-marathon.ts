@@ -1,16 +1,16 @@
 /** Converts a Marathon app, a group, or a list of them to workloads. Pure. */
-import { unexpectedValueError } from "../source/fields.js";
-import { ImportError } from "../source/import-error.js";
-import { dnsLabel, ObjectNames } from "../source/object-names.js";
-import type { Remarks } from "../source/remarks.js";
+import { unexpectedValueError } from "../source/fields.ts";
+import { ImportError } from "../source/import-error.ts";
+import { dnsLabel, ObjectNames } from "../source/object-names.ts";
+import type { Remarks } from "../source/remarks.ts";
 import {
   isSourceList,
   isSourceMap,
   type SourceMap,
   type SourceTree,
-} from "../source/source-tree.js";
-import type { Workload } from "../workload.js";
-import { readApp } from "./read-app.js";
+} from "../source/source-tree.ts";
+import type { Workload } from "../workload.ts";
+import { readApp } from "./read-app.ts";
 
 interface FoundApp {
   /** Absolute id: `/shop/web`. */

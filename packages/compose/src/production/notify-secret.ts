@@ -1,11 +1,11 @@
 /** Converts `x-notify` to a Secret. Pure. */
 import { NOTIFY_SECRET } from "@sagong/api/extensions";
-import type { ComposeProject } from "../compose/load-project.js";
-import { Fields } from "../source/fields.js";
-import { ImportError } from "../source/import-error.js";
-import type { Remarks } from "../source/remarks.js";
-import { isSourceMap } from "../source/source-tree.js";
-import type { DataSet } from "../workload.js";
+import type { ComposeProject } from "../compose/load-project.ts";
+import { Fields } from "../source/fields.ts";
+import { ImportError } from "../source/import-error.ts";
+import type { Remarks } from "../source/remarks.ts";
+import { isSourceMap } from "../source/source-tree.ts";
+import type { DataSet } from "../workload.ts";
 
 /** Throws `ImportError`. Errors do not quote the URL, because it is a secret. */
 export function notifySecretOf({ notify }: ComposeProject, remarks: Remarks): DataSet | undefined {

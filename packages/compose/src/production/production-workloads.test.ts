@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { container, importInMemory, pod, type TestImportResult } from "../testing/imported.js";
+import { container, importInMemory, pod, type TestImportResult } from "../testing/imported.ts";
 
 const SHOP = {
   "compose.yaml": `

@@ -6,15 +6,15 @@ import {
   waitForPortText,
 } from "@sagong/api/extensions";
 import type { Toleration, TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
-import { usualPortOf, withAddresses } from "../addresses.js";
-import type { ProductionSettings } from "../compose/compose-context.js";
-import type { Remarks } from "../source/remarks.js";
-import type { SourceFiles } from "../source/source-files.js";
-import type { PodSettings, Rollout, StableAddress, Workload } from "../workload.js";
-import { withPublicAccess } from "./public-access.js";
-import { reportRole, reportStorage } from "./role-remarks.js";
-import { findServiceCalls } from "./service-calls.js";
-import { isClaim, type ProjectFacts, roleOf, type ServiceRole } from "./service-roles.js";
+import { usualPortOf, withAddresses } from "../addresses.ts";
+import type { ProductionSettings } from "../compose/compose-context.ts";
+import type { Remarks } from "../source/remarks.ts";
+import type { SourceFiles } from "../source/source-files.ts";
+import type { PodSettings, Rollout, StableAddress, Workload } from "../workload.ts";
+import { withPublicAccess } from "./public-access.ts";
+import { reportRole, reportStorage } from "./role-remarks.ts";
+import { findServiceCalls } from "./service-calls.ts";
+import { isClaim, type ProjectFacts, roleOf, type ServiceRole } from "./service-roles.ts";
 
 /** Time in which all servers learn that a pod gets no more connections. A release does not wait for it. */
 const DRAIN_SECONDS = 3;

@@ -2,9 +2,9 @@
  * Decides what the internet reaches. On a developer's machine `ports` often publishes a database, so
  * on servers it opens nothing by itself. Pure.
  */
-import { ImportError } from "../source/import-error.js";
-import type { Remarks } from "../source/remarks.js";
-import type { Route, Workload, WorkloadPort } from "../workload.js";
+import { ImportError } from "../source/import-error.ts";
+import type { Remarks } from "../source/remarks.ts";
+import type { Route, Workload, WorkloadPort } from "../workload.ts";
 
 const HTTP = 80;
 const HTTPS = 443;

@@ -1,9 +1,9 @@
 /** Tells the user what a release and the loss of a server do to a service. Pure. */
 import { OPTIONAL_PORT_WAIT_MS } from "@sagong/api/extensions";
-import { shortImageName } from "../addresses.js";
-import type { Remarks } from "../source/remarks.js";
-import type { Workload } from "../workload.js";
-import { isWritableData, type ServiceRole, type StopReason } from "./service-roles.js";
+import { shortImageName } from "../addresses.ts";
+import type { Remarks } from "../source/remarks.ts";
+import type { Workload } from "../workload.ts";
+import { isWritableData, type ServiceRole, type StopReason } from "./service-roles.ts";
 
 const STOP_TEXTS: Readonly<Record<StopReason, string>> = {
   data: "writes to a volume, so a release that changes it stops it first: expect a short downtime",

@@ -1,6 +1,6 @@
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { container, importInMemory, type TestImportResult } from "../testing/imported.js";
+import { container, importInMemory, type TestImportResult } from "../testing/imported.ts";
 
 const VALUE = "hunter-1";
 

@@ -1,11 +1,11 @@
 /** Moves the parts of commands that come from variables out of the pod spec, into its Secret. Pure. */
 import { BACKUP_DUMP, BACKUP_RESTORE, parseBackupHook, withPipefail } from "@sagong/api/extensions";
 import { shellQuoted } from "@sagong/base";
-import type { ComposeProject } from "../compose/load-project.js";
-import { memberPath } from "../source/fields.js";
-import type { Remarks } from "../source/remarks.js";
-import { asMap, entryOf } from "../source/source-tree.js";
-import type { Variable, Workload } from "../workload.js";
+import type { ComposeProject } from "../compose/load-project.ts";
+import { memberPath } from "../source/fields.ts";
+import type { Remarks } from "../source/remarks.ts";
+import { asMap, entryOf } from "../source/source-tree.ts";
+import type { Variable, Workload } from "../workload.ts";
 
 const HEALTH_TEST = "SAGONG_HEALTH_TEST";
 const HOOKS = [

@@ -4,11 +4,11 @@
  */
 import { NAMES, parseNames } from "@sagong/api/extensions";
 import { decodeUtf8 } from "@sagong/base";
-import { textsOf } from "../addresses.js";
-import { isRemoteContext } from "../build.js";
-import { parseRoutePort } from "../compose/route-parts.js";
-import type { SourceFiles } from "../source/source-files.js";
-import type { Workload } from "../workload.js";
+import { textsOf } from "../addresses.ts";
+import { isRemoteContext } from "../build.ts";
+import { parseRoutePort } from "../compose/route-parts.ts";
+import type { SourceFiles } from "../source/source-files.ts";
+import type { Workload } from "../workload.ts";
 
 export interface ServiceCall {
   /** Names of the two workloads. */

@@ -8,9 +8,9 @@ import {
   JOIN_NETWORK,
   OFFER_NETWORK,
 } from "@sagong/api/extensions";
-import { usualPortOf } from "../addresses.js";
-import type { Mount, Workload } from "../workload.js";
-import type { ServiceCall } from "./service-calls.js";
+import { usualPortOf } from "../addresses.ts";
+import type { Mount, Workload } from "../workload.ts";
+import type { ServiceCall } from "./service-calls.ts";
 
 export interface ServiceRole {
   /** Whether other services or users may connect to it. Otherwise it is a worker. */

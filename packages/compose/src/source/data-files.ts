@@ -1,8 +1,8 @@
 /** Reads files of the project as entries of a ConfigMap or a Secret. */
 import { decodeUtf8, encodeUtf8, equalBytes } from "@sagong/base";
-import { dnsLabel, type ObjectNames } from "./object-names.js";
-import type { SourceFiles } from "./source-files.js";
-import type { DataSet } from "../workload.js";
+import { dnsLabel, type ObjectNames } from "./object-names.ts";
+import type { SourceFiles } from "./source-files.ts";
+import type { DataSet } from "../workload.ts";
 
 /**
  * Maximum size of all entries as JSON. `apply` copies the object into an annotation, and annotations

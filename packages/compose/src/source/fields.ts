@@ -4,15 +4,15 @@
  * silently.
  */
 import { didYouMean } from "@sagong/base";
-import { ImportError } from "./import-error.js";
-import type { Remarks } from "./remarks.js";
+import { ImportError } from "./import-error.ts";
+import type { Remarks } from "./remarks.ts";
 import {
   entryOf,
   isSourceList,
   isSourceMap,
   type SourceMap,
   type SourceTree,
-} from "./source-tree.js";
+} from "./source-tree.ts";
 
 export class Fields {
   readonly path: string;

@@ -4,7 +4,7 @@ import type {
   NodeSelectorRequirement,
   TopologySpreadConstraint,
 } from "@sagong/api/gen/core-v1";
-import type { PodSettings } from "../workload.js";
+import type { PodSettings } from "../workload.ts";
 
 export class NodeRules {
   readonly #selector: Record<string, string> = {};

@@ -1,4 +1,4 @@
-import type { SourceDocument } from "./source-tree.js";
+import type { SourceDocument } from "./source-tree.ts";
 
 export interface FileAccess {
   readonly uid: number;

@@ -1,6 +1,6 @@
 import { qualifiedNameErrors } from "@sagong/api/meta";
-import type { Workload } from "../workload.js";
-import type { Remarks } from "./remarks.js";
+import type { Workload } from "../workload.ts";
+import type { Remarks } from "./remarks.ts";
 
 const VALUE = /^(?:[A-Za-z0-9](?:[-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$/;
 

@@ -1,8 +1,8 @@
 /** Runs `importFiles()` on files in memory, for its tests. */
 import { encodeUtf8 } from "@sagong/base";
-import { type ImportOptions, importFiles } from "../import-files.js";
-import { parseSourceDocuments } from "../parse-source-documents.js";
-import type { SourceFiles } from "../source/source-files.js";
+import { type ImportOptions, importFiles } from "../import-files.ts";
+import { parseSourceDocuments } from "../parse-source-documents.ts";
+import type { SourceFiles } from "../source/source-files.ts";
 
 /** Files in memory below the folder `/shop`. Names with a final slash are empty folders. */
 export function memoryFiles(texts: Readonly<Record<string, string>>): SourceFiles {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { actionsOfObject } from "./offered-actions.js";
+import { actionsOfObject } from "./offered-actions.ts";
 
 it.each([
   ["deployments.apps", {}, "restart scale suspend edit delete"],

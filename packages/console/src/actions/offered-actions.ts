@@ -1,7 +1,7 @@
 /** Decides which actions a type or an object offers. Pure. */
 import type { KubeObject } from "@sagong/api";
 import { isRecord } from "@sagong/base";
-import type { ActionName, ObjectAction } from "../protocol/actions.js";
+import type { ActionName, ObjectAction } from "../protocol/actions.ts";
 
 const ACTIONS_BY_TYPE: ReadonlyMap<string, readonly ObjectAction[]> = new Map([
   ["deployments.apps", ["restart", "scale", "suspend", "resume"]],

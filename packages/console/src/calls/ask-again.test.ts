@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { createRepeatedCall } from "./ask-again.js";
+import { createRepeatedCall } from "./ask-again.ts";
 
 it("createRepeatedCall() coalesces calls during a running request into one follow-up request", async () => {
   const answers: (() => void)[] = [];

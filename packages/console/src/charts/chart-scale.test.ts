@@ -1,6 +1,6 @@
 import type { UsageHistory, UsageSeries } from "@sagong/client/agent";
 import { expect, it } from "vitest";
-import { startOf, topOf, usageText } from "./chart-scale.js";
+import { startOf, topOf, usageText } from "./chart-scale.ts";
 
 const MINUTE_MS = 60_000;
 

@@ -1,6 +1,6 @@
 import type { ContainerStatus } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { containerRuns } from "./container-runs.js";
+import { containerRuns } from "./container-runs.ts";
 
 const runs = (restartCount: number, state: ContainerStatus["state"]) =>
   containerRuns({

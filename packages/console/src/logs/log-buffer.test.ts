@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { addLines, MAX_LINES } from "./log-buffer.js";
+import { addLines, MAX_LINES } from "./log-buffer.ts";
 
 const line = (time: string, pod = "a") => ({ time, pod, container: "main", text: time });
 

@@ -1,5 +1,5 @@
 /** The latest lines of several logs, in the order of their times. Pure. */
-import type { LogLine } from "../protocol/logs.js";
+import type { LogLine } from "../protocol/logs.ts";
 
 export const MAX_LINES = 10_000;
 

@@ -1,19 +1,19 @@
 /** Chooses the page for the current address, and puts it into the frame. */
 import type { JSX } from "preact";
-import { pluralOf } from "../table/plural-of.js";
-import { Frame } from "./frame/frame.js";
-import { hasObjects, types } from "./frame-data.js";
-import { ObjectPage } from "./object/object-page.js";
-import { OverviewPage } from "./overview/overview-page.js";
-import { past } from "./past.js";
-import { OVERVIEW, route, STORE, TIMELINE } from "./route.js";
-import { SignInHelp } from "./sign-in-help.js";
-import { StorePage } from "./store/store-page.js";
-import { connectionState } from "./stream.js";
-import { EVENT_TYPES, EventsPage } from "./table/events-page.js";
-import { TablePage } from "./table/table-page.js";
-import { TerminalDock } from "./terminal/terminal-dock.js";
-import { TimelinePage } from "./timeline/timeline-page.js";
+import { pluralOf } from "../table/plural-of.ts";
+import { Frame } from "./frame/frame.tsx";
+import { hasObjects, types } from "./frame-data.ts";
+import { ObjectPage } from "./object/object-page.tsx";
+import { OverviewPage } from "./overview/overview-page.tsx";
+import { past } from "./past.ts";
+import { OVERVIEW, route, STORE, TIMELINE } from "./route.ts";
+import { SignInHelp } from "./sign-in-help.tsx";
+import { StorePage } from "./store/store-page.tsx";
+import { connectionState } from "./stream.ts";
+import { EVENT_TYPES, EventsPage } from "./table/events-page.tsx";
+import { TablePage } from "./table/table-page.tsx";
+import { TerminalDock } from "./terminal/terminal-dock.tsx";
+import { TimelinePage } from "./timeline/timeline-page.tsx";
 
 export function App(): JSX.Element {
   if (connectionState.value === "signed-out")

@@ -1,7 +1,7 @@
 import { errorText } from "@sagong/base";
 import { CircleAlert } from "lucide-preact";
 import type { JSX } from "preact";
-import { Icon } from "./ui/icon.js";
+import { Icon } from "./ui/icon.tsx";
 
 /** Shows an error. Renders nothing if there is none. */
 export function ErrorNote({ error }: { readonly error: unknown }): JSX.Element | null {

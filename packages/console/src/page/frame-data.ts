@@ -1,8 +1,8 @@
 /** The cluster and its types, which the frame and many pages need. */
 import { computed, type ReadonlySignal, signal } from "@preact/signals";
-import type { ClusterSummary, ObjectType } from "../protocol/calls.js";
-import { pageClock } from "./clock.js";
-import { call } from "./session.js";
+import type { ClusterSummary, ObjectType } from "../protocol/calls.ts";
+import { pageClock } from "./clock.ts";
+import { call } from "./session.ts";
 
 const summary = signal<ClusterSummary | undefined>(undefined);
 const listed = signal<readonly ObjectType[]>([]);

@@ -1,5 +1,5 @@
 /** Keys that work everywhere on the page. */
-import { toggleSearch } from "./search/search-button.js";
+import { toggleSearch } from "./search/search-button.tsx";
 
 /** Ctrl-K and Cmd-K open the search over everything. `/` goes to the search field of the page. */
 export function listenToKeys(): void {

@@ -1,5 +1,5 @@
 import { ChartGantt, Database, LayoutDashboard, type LucideIcon } from "lucide-preact";
-import { OVERVIEW, STORE, tableLink, TIMELINE } from "./route.js";
+import { OVERVIEW, STORE, tableLink, TIMELINE } from "./route.ts";
 
 export interface MainPage {
   /** Takes the place of a type in the page's address. */

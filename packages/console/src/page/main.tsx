@@ -1,11 +1,11 @@
 /** Entry of the page: signs in, and shows the console. */
 import { render } from "preact";
-import { App } from "./app.js";
-import { loadFrameData } from "./frame-data.js";
-import { listenToKeys } from "./keys.js";
-import { CallFailure, signIn } from "./session.js";
-import { SignInHelp } from "./sign-in-help.js";
-import { connect } from "./stream.js";
+import { App } from "./app.tsx";
+import { loadFrameData } from "./frame-data.ts";
+import { listenToKeys } from "./keys.ts";
+import { CallFailure, signIn } from "./session.ts";
+import { SignInHelp } from "./sign-in-help.tsx";
+import { connect } from "./stream.ts";
 
 try {
   if (await signIn()) {

@@ -1,8 +1,8 @@
 import { Folder } from "lucide-preact";
 import type { JSX } from "preact";
-import { changeSettings } from "./route.js";
-import { Icon } from "./ui/icon.js";
-import { useTable } from "./use-table.js";
+import { changeSettings } from "./route.ts";
+import { Icon } from "./ui/icon.tsx";
+import { useTable } from "./use-table.ts";
 
 const MAX_NAMESPACES = 500;
 

@@ -1,8 +1,8 @@
 /** The moment that the console shows. */
 import { computed, type ReadonlySignal, type Signal, signal } from "@preact/signals";
-import type { PastMoment } from "../protocol/timeline.js";
-import { tick } from "./clock.js";
-import { call } from "./session.js";
+import type { PastMoment } from "../protocol/timeline.ts";
+import { tick } from "./clock.ts";
+import { call } from "./session.ts";
 
 const moment = signal<PastMoment | undefined>(undefined);
 

@@ -8,7 +8,7 @@ import {
   type CallName,
   type CallOutput,
   STATUS_HEADER,
-} from "../protocol/calls.js";
+} from "../protocol/calls.ts";
 
 const TOKEN_KEY = "token";
 /** Timeout for a reply from another tab. */

@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { ErrorNote } from "./error-note.js";
+import { ErrorNote } from "./error-note.tsx";
 
 /** Explains how to get a sign-in URL. */
 export function SignInHelp({ reason }: { readonly reason?: string }): JSX.Element {

@@ -5,9 +5,9 @@ import {
   type StreamRequest,
   type StreamUpdate,
   TOKEN_PROTOCOL_PREFIX,
-} from "../protocol/stream.js";
-import { pageClock } from "./clock.js";
-import { call, CallFailure, currentToken } from "./session.js";
+} from "../protocol/stream.ts";
+import { pageClock } from "./clock.ts";
+import { call, CallFailure, currentToken } from "./session.ts";
 
 export type ConnectionState = "connecting" | "open" | "lost" | "signed-out";
 

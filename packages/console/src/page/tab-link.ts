@@ -1,5 +1,5 @@
-import type { ObjectLocation } from "../protocol/objects.js";
-import { objectLink } from "./route.js";
+import type { ObjectLocation } from "../protocol/objects.ts";
+import { objectLink } from "./route.ts";
 
 export type ObjectTab = "summary" | "logs" | "changes" | "events" | "yaml" | "terminal";
 

@@ -1,9 +1,9 @@
 import { type ReadonlySignal, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
-import { type RepeatedCall, createRepeatedCall } from "../calls/ask-again.js";
-import type { CallInput, CallName, CallOutput } from "../protocol/calls.js";
-import { past } from "./past.js";
-import { call } from "./session.js";
+import { type RepeatedCall, createRepeatedCall } from "../calls/ask-again.ts";
+import type { CallInput, CallName, CallOutput } from "../protocol/calls.ts";
+import { past } from "./past.ts";
+import { call } from "./session.ts";
 
 export interface CallState<T> {
   /** The latest answer. Undefined until the first one. */

@@ -1,10 +1,10 @@
 /** The rows of a table, as the server sends them. */
 import { type ReadonlySignal, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
-import type { TableQuery, TableRow, TableUpdate } from "../protocol/table.js";
-import { applyRowChanges } from "../table/visible-rows.js";
-import { past } from "./past.js";
-import { type SubscriptionHandle, openSubscription } from "./stream.js";
+import type { TableQuery, TableRow, TableUpdate } from "../protocol/table.ts";
+import { applyRowChanges } from "../table/visible-rows.ts";
+import { past } from "./past.ts";
+import { type SubscriptionHandle, openSubscription } from "./stream.ts";
 
 export interface TableContent extends Omit<TableUpdate, "rows"> {
   readonly rows: readonly TableRow[];

@@ -1,7 +1,7 @@
 /** Messages about actions on objects. */
 import type { FieldChange } from "@sagong/api/patch";
 import type { Outcome } from "@sagong/insight/fork";
-import type { ObjectLocation } from "./objects.js";
+import type { ObjectLocation } from "./objects.ts";
 
 /**
  * - `restart` replaces all pods of a workload.

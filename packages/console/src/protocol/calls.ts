@@ -12,19 +12,19 @@ import type {
   ActionResult,
   CreateRequest,
   CreateResult,
-} from "./actions.js";
-import type { NodeUsage } from "./nodes.js";
+} from "./actions.ts";
+import type { NodeUsage } from "./nodes.ts";
 import type {
   EditedObject,
   EditPlan,
   Explanation,
   ObjectEvent,
   ObjectLocation,
-} from "./objects.js";
-import type { OfferedPort, PortSelection } from "./ports.js";
-import type { FieldList, FieldQuery } from "./schema.js";
-import type { SearchQuery, SearchResult } from "./search.js";
-import type { KeyChange, KeyPage, KeyQuery, StoredValue, StoreMember } from "./store.js";
+} from "./objects.ts";
+import type { OfferedPort, PortSelection } from "./ports.ts";
+import type { FieldList, FieldQuery } from "./schema.ts";
+import type { SearchQuery, SearchResult } from "./search.ts";
+import type { KeyChange, KeyPage, KeyQuery, StoredValue, StoreMember } from "./store.ts";
 import type {
   ChangeMark,
   DeletedObject,
@@ -34,8 +34,8 @@ import type {
   Timeline,
   TimelineQuery,
   UndoRequest,
-} from "./timeline.js";
-import type { Topology } from "./topology.js";
+} from "./timeline.ts";
+import type { Topology } from "./topology.ts";
 
 export interface ConsoleCalls {
   /** Describes the cluster and the signed-in user. */

@@ -1,5 +1,5 @@
 /** The amounts that the pods of a node request and use. */
-import type { Health } from "./table.js";
+import type { Health } from "./table.ts";
 
 export interface NodeUsage {
   /** Amounts that the node can give to pods. */

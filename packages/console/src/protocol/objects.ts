@@ -2,9 +2,9 @@
 import type { FieldChange } from "@sagong/api/patch";
 import type { Outcome } from "@sagong/insight/fork";
 import type { Answer } from "@sagong/insight/why";
-import type { ActionName } from "./actions.js";
-import type { ObjectSummary } from "./summary.js";
-import type { Health } from "./table.js";
+import type { ActionName } from "./actions.ts";
+import type { ObjectSummary } from "./summary.ts";
+import type { Health } from "./table.ts";
 
 export interface ObjectLocation {
   /** Type as for kubectl: `deployments.apps`. */

@@ -1,5 +1,5 @@
 /** Ports of pods, and the addresses on this machine that lead to them. */
-import type { ObjectLocation } from "./objects.js";
+import type { ObjectLocation } from "./objects.ts";
 
 export interface PortSelection extends ObjectLocation {
   /** Port of the pod, or of the service. */

@@ -1,5 +1,5 @@
 /** The search for objects by name, across all types. */
-import type { ObjectLocation } from "./objects.js";
+import type { ObjectLocation } from "./objects.ts";
 
 export interface SearchQuery {
   /** Words of a name, a namespace or a kind. Empty: only reads the names, for the next query. */

@@ -2,7 +2,7 @@
  * Messages about the members and keys of the API server's store, or of any other etcd. Keys are
  * strings in the format of `keyText()`.
  */
-import type { ObjectLocation } from "./objects.js";
+import type { ObjectLocation } from "./objects.ts";
 
 export interface StoreMember {
   /** Hexadecimal, as in etcdctl. */

@@ -2,11 +2,11 @@
  * JSON messages on a page's WebSocket. The page opens parts of its view under ids that it chooses,
  * and receives updates for each part until it closes that part.
  */
-import type { LogEnd, LogLine } from "./logs.js";
-import type { ObjectLocation, ObjectView } from "./objects.js";
-import type { KeyEvent, KeyRange } from "./store.js";
-import type { TableQuery, TableUpdate } from "./table.js";
-import type { ShellRequest, ShellUpdate } from "./terminal.js";
+import type { LogEnd, LogLine } from "./logs.ts";
+import type { ObjectLocation, ObjectView } from "./objects.ts";
+import type { KeyEvent, KeyRange } from "./store.ts";
+import type { TableQuery, TableUpdate } from "./table.ts";
+import type { ShellRequest, ShellUpdate } from "./terminal.ts";
 
 /** `at`: revision of an earlier state. Default: now. */
 export type StreamRequest = { readonly id: number; readonly at?: number | undefined } &

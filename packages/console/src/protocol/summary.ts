@@ -1,6 +1,6 @@
 /** The main settings and results of an object, in a form that is the same for every kind. */
-import type { ObjectLocation } from "./objects.js";
-import type { Health } from "./table.js";
+import type { ObjectLocation } from "./objects.ts";
+import type { Health } from "./table.ts";
 
 export interface ObjectSummary {
   /** The facts at the top of the page. */

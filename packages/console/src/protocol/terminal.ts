@@ -1,5 +1,5 @@
 /** Shells in containers. They survive a short interruption of the page's connection. */
-import type { ObjectLocation } from "./objects.js";
+import type { ObjectLocation } from "./objects.ts";
 
 export interface ShellRequest {
   /** A pod, or an object with pods. */

@@ -1,8 +1,8 @@
 /** The events of a period: the health of workloads, and the changes with their authors. */
 import type { UndoSinceOptions, UndoSincePlan, UndoStep } from "@sagong/client/objects";
 import type { Outcome } from "@sagong/insight/fork";
-import type { ObjectLocation } from "./objects.js";
-import type { Health } from "./table.js";
+import type { ObjectLocation } from "./objects.ts";
+import type { Health } from "./table.ts";
 
 export interface TimelineQuery {
   /** Default: all namespaces. */

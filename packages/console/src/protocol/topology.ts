@@ -1,6 +1,6 @@
 /** The objects around one object, in the direction of a request: from an ingress to the nodes. */
-import type { ObjectLocation } from "./objects.js";
-import type { Health } from "./table.js";
+import type { ObjectLocation } from "./objects.ts";
+import type { Health } from "./table.ts";
 
 export interface Topology {
   readonly boxes: readonly TopologyBox[];

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { findNames, MAX_FOUND, type TypeNames } from "./find-names.js";
+import { findNames, MAX_FOUND, type TypeNames } from "./find-names.ts";
 
 function typeOf(kind: string, paths: readonly string[]): TypeNames {
   const names = paths.map((path) => {

@@ -1,5 +1,5 @@
 /** Finds the objects whose names match a search best. Pure. */
-import type { FoundObject } from "../protocol/search.js";
+import type { FoundObject } from "../protocol/search.ts";
 
 export interface ObjectName {
   readonly namespace?: string | undefined;

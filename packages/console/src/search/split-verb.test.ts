@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { splitVerb } from "./split-verb.js";
+import { splitVerb } from "./split-verb.ts";
 
 it.each([
   ["Restart web", { verb: "restart", rest: "web" }],

@@ -11,15 +11,15 @@ import { ObjectError } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
 import { acceptWebsocket } from "@sagong/client/streaming";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
-import { type CallError, STATUS_HEADER } from "../protocol/calls.js";
-import { STREAM_PROTOCOL, TOKEN_PROTOCOL_PREFIX } from "../protocol/stream.js";
-import { findCall } from "./calls.js";
-import type { ClusterAccess } from "./cluster-access.js";
-import { pageFile } from "./page-files.js";
-import { refusalOf } from "./refuse-request.js";
-import { SECURITY_HEADERS } from "./security-headers.js";
-import type { SignIn } from "./sign-in.js";
-import { serveStream } from "./stream/serve-stream.js";
+import { type CallError, STATUS_HEADER } from "../protocol/calls.ts";
+import { STREAM_PROTOCOL, TOKEN_PROTOCOL_PREFIX } from "../protocol/stream.ts";
+import { findCall } from "./calls.ts";
+import type { ClusterAccess } from "./cluster-access.ts";
+import { pageFile } from "./page-files.ts";
+import { refusalOf } from "./refuse-request.ts";
+import { SECURITY_HEADERS } from "./security-headers.ts";
+import type { SignIn } from "./sign-in.ts";
+import { serveStream } from "./stream/serve-stream.ts";
 
 export interface RequestContext {
   readonly signIn: SignIn;

@@ -1,6 +1,6 @@
 import { expect, it, vi } from "vitest";
-import { findCall } from "./calls.js";
-import type { ClusterAccess } from "./cluster-access.js";
+import { findCall } from "./calls.ts";
+import type { ClusterAccess } from "./cluster-access.ts";
 
 it.each(["create", "undoSince"])("reads the status again after the call %s", async (name) => {
   const forget = vi.fn<() => void>();

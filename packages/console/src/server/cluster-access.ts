@@ -12,15 +12,15 @@ import {
 } from "@sagong/client/objects";
 import { isForeignServer } from "@sagong/insight/inquiry";
 import { readClusterStatus } from "@sagong/insight/status";
-import type { ObjectLocation } from "../protocol/objects.js";
-import type { PortForwards } from "./forward/port-forwards.js";
-import type { Shells } from "./terminal/shells.js";
-import type { StoreAccess } from "./store/store-access.js";
-import { AnswerCache } from "./lasting-answers.js";
-import { TypeDocuments } from "./schema/type-documents.js";
-import { NameIndex } from "./search/name-index.js";
-import { SharedStatuses } from "./shared-statuses.js";
-import { SharedTableReflectors } from "./tables/shared-table-reflectors.js";
+import type { ObjectLocation } from "../protocol/objects.ts";
+import type { PortForwards } from "./forward/port-forwards.ts";
+import type { Shells } from "./terminal/shells.ts";
+import type { StoreAccess } from "./store/store-access.ts";
+import { AnswerCache } from "./lasting-answers.ts";
+import { TypeDocuments } from "./schema/type-documents.ts";
+import { NameIndex } from "./search/name-index.ts";
+import { SharedStatuses } from "./shared-statuses.ts";
+import { SharedTableReflectors } from "./tables/shared-table-reflectors.ts";
 
 export interface LocatedObject {
   readonly resource: ServerResource;

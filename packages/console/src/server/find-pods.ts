@@ -1,8 +1,8 @@
 import { type KubeObject, PODS, qualifiedResource } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { objectPods } from "@sagong/client/objects";
-import type { ObjectLocation } from "../protocol/objects.js";
-import type { ClusterAccess } from "./cluster-access.js";
+import type { ObjectLocation } from "../protocol/objects.ts";
+import type { ClusterAccess } from "./cluster-access.ts";
 
 export interface FoundPods {
   readonly object: KubeObject;

@@ -1,7 +1,7 @@
 import { ifFound, type KubeObject } from "@sagong/api";
 import { keyIn } from "@sagong/client/objects";
-import type { ObjectLocation } from "../protocol/objects.js";
-import type { ClusterAccess, LocatedObject } from "./cluster-access.js";
+import type { ObjectLocation } from "../protocol/objects.ts";
+import type { ClusterAccess, LocatedObject } from "./cluster-access.ts";
 
 /** Maximum length of a chain of owners. */
 const MAX_HEIGHT = 10;

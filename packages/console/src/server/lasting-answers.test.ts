@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { AnswerCache } from "./lasting-answers.js";
+import { AnswerCache } from "./lasting-answers.ts";
 
 it("get() shares one read between concurrent requests", async () => {
   const answers = new AnswerCache();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { refusalOf } from "./refuse-request.js";
+import { refusalOf } from "./refuse-request.ts";
 
 describe("refusalOf()", () => {
   it.each(["localhost:6440", "127.0.0.1:6440", "127.4.5.6", "[::1]:80", "LOCALHOST:1"])(

@@ -1,7 +1,7 @@
 import type { Clock } from "@sagong/base";
 import type { StatusReading } from "@sagong/insight/status";
 import { expect, it, vi } from "vitest";
-import { SharedStatuses } from "./shared-statuses.js";
+import { SharedStatuses } from "./shared-statuses.ts";
 
 const READING = { verdicts: undefined } as StatusReading; // Only its identity matters.
 

@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { CODE_LIFE_MS, SignIn } from "./sign-in.js";
+import { CODE_LIFE_MS, SignIn } from "./sign-in.ts";
 
 function createSignIn() {
   const clock = new VirtualClock();

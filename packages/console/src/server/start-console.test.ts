@@ -4,7 +4,7 @@ import { gunzipSync } from "node:zlib";
 import { VirtualClock } from "@sagong/base";
 import type { ObjectSession } from "@sagong/client/objects";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type ConsoleServer, startConsole } from "./start-console.js";
+import { type ConsoleServer, startConsole } from "./start-console.ts";
 
 let server: ConsoleServer;
 let base: URL;

@@ -6,12 +6,12 @@ import { randomBytes } from "node:crypto";
 import { type Clock, hasCode } from "@sagong/base";
 import type { ObjectSession } from "@sagong/client/objects";
 import { createHttpServer } from "@sagong/rpc";
-import { answerRequest } from "./answer-request.js";
-import { ClusterAccess } from "./cluster-access.js";
-import { PortForwards } from "./forward/port-forwards.js";
-import { SignIn } from "./sign-in.js";
-import { Shells } from "./terminal/shells.js";
-import { StoreAccess, type StoreChoice } from "./store/store-access.js";
+import { answerRequest } from "./answer-request.ts";
+import { ClusterAccess } from "./cluster-access.ts";
+import { PortForwards } from "./forward/port-forwards.ts";
+import { SignIn } from "./sign-in.ts";
+import { Shells } from "./terminal/shells.ts";
+import { StoreAccess, type StoreChoice } from "./store/store-access.ts";
 
 export interface ConsoleOptions {
   readonly clock: Clock;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { groupKeys } from "./group-keys.js";
+import { groupKeys } from "./group-keys.ts";
 
 const group = (prefix: string, ...keys: string[]): readonly string[] =>
   groupKeys(

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { indentJson } from "./indent-json.js";
+import { indentJson } from "./indent-json.ts";
 
 it.each([
   { a: 1, b: [true, null, -1.5e3], c: { d: 'x, {y}: "z" \\' }, e: [], f: {} },

@@ -1,6 +1,6 @@
 import { encodeUtf8 } from "@sagong/base";
 import { expect, it } from "vitest";
-import { keyBytes, keyText } from "./key-text.js";
+import { keyBytes, keyText } from "./key-text.ts";
 
 it.each([
   ["/registry/pods/shop/web-1", encodeUtf8("/registry/pods/shop/web-1")],

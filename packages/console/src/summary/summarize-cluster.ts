@@ -1,8 +1,8 @@
 /** Summarizes nodes, quotas, roles and their bindings. Pure. */
 import type { Node, ResourceQuota } from "@sagong/api/gen/core-v1";
 import type { Role, RoleBinding } from "@sagong/api/gen/rbac-v1";
-import { usageText } from "../charts/chart-scale.js";
-import { code, factsOf, type KindSummary, link, tableOf } from "./summary-parts.js";
+import { usageText } from "../charts/chart-scale.ts";
+import { code, factsOf, type KindSummary, link, tableOf } from "./summary-parts.ts";
 
 export function summarizeNode({ spec, status }: Node): KindSummary {
   const { nodeInfo, addresses = [], capacity = {}, allocatable = {} } = status ?? {};

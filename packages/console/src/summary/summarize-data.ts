@@ -7,8 +7,8 @@ import type {
   Secret,
 } from "@sagong/api/gen/core-v1";
 import { decodeUtf8 } from "@sagong/base";
-import type { DataEntry } from "../protocol/summary.js";
-import { code, factsOf, type KindSummary, link } from "./summary-parts.js";
+import type { DataEntry } from "../protocol/summary.ts";
+import { code, factsOf, type KindSummary, link } from "./summary-parts.ts";
 
 const STORAGE_CLASSES = "storageclasses.storage.k8s.io";
 /** The placeholder of `hideSecretValues`. It is not valid base64. */

@@ -2,8 +2,8 @@
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Ingress, IngressBackend } from "@sagong/api/gen/networking-v1";
-import type { RichText } from "../protocol/summary.js";
-import { code, factsOf, type KindSummary, link, pairsOf, tableOf } from "./summary-parts.js";
+import type { RichText } from "../protocol/summary.ts";
+import { code, factsOf, type KindSummary, link, pairsOf, tableOf } from "./summary-parts.ts";
 
 export function summarizeService({ metadata, spec, status }: Service): KindSummary {
   const balancers = status?.loadBalancer?.ingress?.map(({ ip, hostname }) => ip ?? hostname) ?? [];

@@ -10,8 +10,8 @@ import type {
   Probe,
   Volume,
 } from "@sagong/api/gen/core-v1";
-import type { RichText, SummarySection, SummaryText } from "../protocol/summary.js";
-import { code, factsOf, link, tableOf, time } from "./summary-parts.js";
+import type { RichText, SummarySection, SummaryText } from "../protocol/summary.ts";
+import { code, factsOf, link, tableOf, time } from "./summary-parts.ts";
 
 /** `owner` is the pod, or the workload with the template. */
 export function summarizePodSpec(

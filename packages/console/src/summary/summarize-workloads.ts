@@ -4,9 +4,9 @@ import type { CronJob, Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { cronTimes } from "@sagong/api/meta";
 import { REVISION_ANNOTATION } from "@sagong/api/types";
-import type { SummaryText } from "../protocol/summary.js";
-import { imagesOf, summarizePodSpec } from "./summarize-pod-spec.js";
-import { code, factsOf, type KindSummary, link, tableOf, time } from "./summary-parts.js";
+import type { SummaryText } from "../protocol/summary.ts";
+import { imagesOf, summarizePodSpec } from "./summarize-pod-spec.ts";
+import { code, factsOf, type KindSummary, link, tableOf, time } from "./summary-parts.ts";
 
 export function summarizePod(pod: Pod): KindSummary {
   const { spec, status } = pod;

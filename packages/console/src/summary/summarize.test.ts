@@ -1,7 +1,7 @@
 import { hideSecretValues, type KubeObject } from "@sagong/api";
 import { expect, it } from "vitest";
-import type { ObjectSummary } from "../protocol/summary.js";
-import { summarize } from "./summarize.js";
+import type { ObjectSummary } from "../protocol/summary.ts";
+import { summarize } from "./summarize.ts";
 
 const metadata = { namespace: "shop", name: "web" };
 const NOW_MS = Date.parse("2026-03-01T10:30:00Z");

@@ -2,21 +2,21 @@
 import type { KubeObject } from "@sagong/api";
 import { REVISION_ANNOTATION } from "@sagong/api/types";
 import { isRecord } from "@sagong/base";
-import type { ObjectLocation } from "../protocol/objects.js";
-import type { ObjectSummary, SummaryFact, SummarySection } from "../protocol/summary.js";
+import type { ObjectLocation } from "../protocol/objects.ts";
+import type { ObjectSummary, SummaryFact, SummarySection } from "../protocol/summary.ts";
 import {
   summarizeBinding,
   summarizeNode,
   summarizeQuota,
   summarizeRole,
-} from "./summarize-cluster.js";
+} from "./summarize-cluster.ts";
 import {
   summarizeClaim,
   summarizeConfigMap,
   summarizeSecret,
   summarizeVolume,
-} from "./summarize-data.js";
-import { summarizeIngress, summarizeRoute, summarizeService } from "./summarize-network.js";
+} from "./summarize-data.ts";
+import { summarizeIngress, summarizeRoute, summarizeService } from "./summarize-network.ts";
 import {
   summarizeCronJob,
   summarizeDaemonSet,
@@ -25,8 +25,8 @@ import {
   summarizePod,
   summarizeReplicaSet,
   summarizeStatefulSet,
-} from "./summarize-workloads.js";
-import { factsOf, type KindSummary, pairsOf, tableOf, time } from "./summary-parts.js";
+} from "./summarize-workloads.ts";
+import { factsOf, type KindSummary, pairsOf, tableOf, time } from "./summary-parts.ts";
 
 export interface SummaryContext {
   /** Type as for kubectl: `deployments.apps`. */

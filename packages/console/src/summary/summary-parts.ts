@@ -1,6 +1,6 @@
 /** Builds the parts of a summary. Parts without a value are omitted. Pure. */
 import type { KubeObject } from "@sagong/api";
-import type { RichText, SummaryFact, SummarySection, SummaryText } from "../protocol/summary.js";
+import type { RichText, SummaryFact, SummarySection, SummaryText } from "../protocol/summary.ts";
 
 /** The part of a summary that depends on the kind. */
 export interface KindSummary {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { EventGroups } from "./event-groups.js";
-import type { ViewedRow } from "./table-view.js";
+import { EventGroups } from "./event-groups.ts";
+import type { ViewedRow } from "./table-view.ts";
 
 const COLUMNS = ["Last Seen", "Type", "Reason", "Object", "Message", "Count"];
 

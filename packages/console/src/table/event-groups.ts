@@ -1,6 +1,6 @@
 /** Merges the rows of events that say the same about the same object. Pure. */
-import type { Cell } from "../protocol/table.js";
-import type { ViewedRow } from "./table-view.js";
+import type { Cell } from "../protocol/table.ts";
+import type { ViewedRow } from "./table-view.ts";
 
 /** Events with the same cells in these columns are repeats. */
 const SAME: readonly string[] = ["Type", "Reason", "Object", "Message"];

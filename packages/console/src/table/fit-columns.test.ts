@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { fitColumns } from "./fit-columns.js";
+import { fitColumns } from "./fit-columns.ts";
 
 const PODS = [
   { name: "Name", width: 20, isExtra: false },

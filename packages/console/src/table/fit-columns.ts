@@ -1,5 +1,5 @@
 /** Chooses the columns that fit into the window, and their widths. Pure. */
-import type { Column } from "../protocol/table.js";
+import type { Column } from "../protocol/table.ts";
 
 export interface FittedColumn {
   readonly name: string;

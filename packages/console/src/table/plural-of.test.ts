@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { pluralOf } from "./plural-of.js";
+import { pluralOf } from "./plural-of.ts";
 
 it.each([
   ["Pod", "Pods"],

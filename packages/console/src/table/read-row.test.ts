@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { readRow } from "./read-row.js";
+import { readRow } from "./read-row.ts";
 
 const NOW_MS = Date.parse("2026-01-02T00:00:00Z");
 

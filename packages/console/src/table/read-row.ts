@@ -1,8 +1,8 @@
 /** Reads the rows of Kubernetes tables. Every API server provides tables for every kind. Pure. */
 import { stateOfRow } from "@sagong/insight/state";
-import type { Cell } from "../protocol/table.js";
-import type { ViewedRow } from "./table-view.js";
-import { shortenDigests } from "./shorten-digests.js";
+import type { Cell } from "../protocol/table.ts";
+import type { ViewedRow } from "./table-view.ts";
+import { shortenDigests } from "./shorten-digests.ts";
 
 /** The fields of a meta/v1 TableRow that a table needs. */
 interface PrintedRow {

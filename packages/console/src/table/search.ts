@@ -1,5 +1,5 @@
 /** The search field of a table. Pure. */
-import type { Cell } from "../protocol/table.js";
+import type { Cell } from "../protocol/table.ts";
 
 export interface SearchableRow {
   readonly namespace?: string | undefined;

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Health } from "../protocol/table.js";
-import { TableView, type ViewedRow, type ViewQuery } from "./table-view.js";
+import type { Health } from "../protocol/table.ts";
+import { TableView, type ViewedRow, type ViewQuery } from "./table-view.ts";
 
 const COLUMNS = ["Name", "Restarts"];
 const ALL: ViewQuery = { search: "", isTroubleOnly: false };

@@ -4,8 +4,8 @@
  */
 import { compareText, naturalOrder } from "@sagong/base";
 import { isUnhealthy } from "@sagong/insight/state";
-import type { Cell, TableQuery, TableRow } from "../protocol/table.js";
-import { matchesSearch, type SearchableRow } from "./search.js";
+import type { Cell, TableQuery, TableRow } from "../protocol/table.ts";
+import { matchesSearch, type SearchableRow } from "./search.ts";
 
 export interface ViewedRow extends TableRow, SearchableRow {
   readonly uid: string;

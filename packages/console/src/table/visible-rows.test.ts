@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import type { TableRow } from "../protocol/table.js";
-import { applyRowChanges, rowChanges } from "./visible-rows.js";
+import type { TableRow } from "../protocol/table.ts";
+import { applyRowChanges, rowChanges } from "./visible-rows.ts";
 
 it("applyRowChanges() rebuilds the full row list from the old rows and the changes", async () => {
   const rows: readonly TableRow[] = Array.from({ length: 20 }, (_, index) => ({

@@ -1,5 +1,5 @@
 /** Encodes and decodes table updates, so that only rows that the page lacks are sent. Pure. */
-import type { TableRow, TableUpdate } from "../protocol/table.js";
+import type { TableRow, TableUpdate } from "../protocol/table.ts";
 
 /**
  * Replaces each row that was already visible with its previous index. An unchanged row is

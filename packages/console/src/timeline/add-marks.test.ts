@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { RestartMark, TimelineRow } from "../protocol/timeline.js";
-import { addMarks } from "./add-marks.js";
+import type { RestartMark, TimelineRow } from "../protocol/timeline.ts";
+import { addMarks } from "./add-marks.ts";
 
 const web: TimelineRow = {
   type: "deployments.apps",

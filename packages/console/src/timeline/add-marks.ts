@@ -1,6 +1,6 @@
 /** Adds warnings and restarts to the rows of the workloads that they belong to. Pure. */
-import type { RestartMark, TimelineRow, WarningMark } from "../protocol/timeline.js";
-import { possibleOwners } from "./owner-names.js";
+import type { RestartMark, TimelineRow, WarningMark } from "../protocol/timeline.ts";
+import { possibleOwners } from "./owner-names.ts";
 
 /** If a mark's object has no row, a new row is added at the end. */
 export function addMarks(

@@ -1,6 +1,6 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { findRestarts } from "./find-restarts.js";
+import { findRestarts } from "./find-restarts.ts";
 
 const pod = (restartCount: number, exitCode = 0, reason = "Error"): Pod => ({
   metadata: { name: "web" },

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { TimelineMark } from "../protocol/timeline.js";
-import { groupMarks, groupText } from "./group-marks.js";
+import type { TimelineMark } from "../protocol/timeline.ts";
+import { groupMarks, groupText } from "./group-marks.ts";
 
 const about = { type: "pods", kind: "Pod", namespace: "shop", name: "web-1" };
 const restart = (atMs: number): TimelineMark => ({

@@ -1,5 +1,5 @@
 /** Groups marks that would cover each other on the timeline. Pure. */
-import type { TimelineMark } from "../protocol/timeline.js";
+import type { TimelineMark } from "../protocol/timeline.ts";
 
 export interface MarkGroup {
   /** Time of the first mark, where the group is drawn. */

@@ -1,6 +1,6 @@
 import type { KubeObject } from "@sagong/api";
 import { expect, it } from "vitest";
-import { healthPeriods } from "./health-periods.js";
+import { healthPeriods } from "./health-periods.ts";
 
 const web = (replicas: number, readyReplicas?: number) => ({
   apiVersion: "apps/v1",

@@ -2,8 +2,8 @@
 import type { KubeObject } from "@sagong/api";
 import { recordOrEmpty } from "@sagong/base";
 import { pressuresOf, stateOf } from "@sagong/insight/status";
-import type { HealthPeriod } from "../protocol/timeline.js";
-import type { TimeView } from "./time-view.js";
+import type { HealthPeriod } from "../protocol/timeline.ts";
+import type { TimeView } from "./time-view.ts";
 
 /** An object from a given time on. `object` is undefined while the object does not exist. */
 export interface ObjectVersion {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { TimelineRow } from "../protocol/timeline.js";
-import { latestIncident } from "./latest-incident.js";
+import type { TimelineRow } from "../protocol/timeline.ts";
+import { latestIncident } from "./latest-incident.ts";
 
 /** Each change is a user and a minute. */
 function incidentOf(...changes: readonly (readonly [string, number])[]) {

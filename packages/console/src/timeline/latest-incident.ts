@@ -1,5 +1,5 @@
 /** Guesses which changes the user wants to take back. Pure. */
-import type { IncidentRequest, TimelineRow } from "../protocol/timeline.js";
+import type { IncidentRequest, TimelineRow } from "../protocol/timeline.ts";
 
 /** Changes that are further apart do not belong together. */
 const MAX_PAUSE_MS = 5 * 60_000;

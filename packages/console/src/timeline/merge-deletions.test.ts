@@ -1,7 +1,7 @@
 import type { KubeObject } from "@sagong/api";
 import type { ToldChange } from "@sagong/client/objects";
 import { expect, it } from "vitest";
-import { mergeDeletions } from "./merge-deletions.js";
+import { mergeDeletions } from "./merge-deletions.ts";
 
 const change = (revision: number, user: string, object?: KubeObject): ToldChange => ({
   revision,

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { possibleOwners } from "./owner-names.js";
+import { possibleOwners } from "./owner-names.ts";
 
 const ownersOf = (kind: string, name: string): readonly string[] =>
   possibleOwners({ kind, name }).map((owner) => `${owner.kind}/${owner.name}`);

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { ChangeMark, TimelineRow } from "../protocol/timeline.js";
-import { rowInRange } from "./row-in-range.js";
+import type { ChangeMark, TimelineRow } from "../protocol/timeline.ts";
+import { rowInRange } from "./row-in-range.ts";
 
 const change = (atMs: number, rollout?: ChangeMark["rollout"]): ChangeMark => ({
   kind: "change",

@@ -1,5 +1,5 @@
 /** Adapts a previously read timeline row to another period. Pure. */
-import type { TimelineMark, TimelineRow } from "../protocol/timeline.js";
+import type { TimelineMark, TimelineRow } from "../protocol/timeline.ts";
 
 interface TimeRange {
   readonly fromMs: number;

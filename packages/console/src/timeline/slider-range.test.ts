@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { positionOf, sliderRange } from "./slider-range.js";
+import { positionOf, sliderRange } from "./slider-range.ts";
 
 const MINUTE_MS = 60_000;
 const NOW_MS = 1_000 * MINUTE_MS;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { TimelineRow } from "../protocol/timeline.js";
-import { fitToData, MIN_VIEW_MS, panView, rowsInView, ticksOf, zoomView } from "./time-view.js";
+import type { TimelineRow } from "../protocol/timeline.ts";
+import { fitToData, MIN_VIEW_MS, panView, rowsInView, ticksOf, zoomView } from "./time-view.ts";
 
 const MINUTE_MS = 60_000;
 const minutes = (from: number, to: number) => ({ fromMs: from * MINUTE_MS, toMs: to * MINUTE_MS });

@@ -1,5 +1,5 @@
 /** The part of the timeline that is shown: where it begins, how it zooms, and its ticks. Pure. */
-import type { Timeline, TimelineRow } from "../protocol/timeline.js";
+import type { Timeline, TimelineRow } from "../protocol/timeline.ts";
 
 export interface TimeView {
   readonly fromMs: number;

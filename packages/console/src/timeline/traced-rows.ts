@@ -2,8 +2,8 @@
 import type { KubeObject } from "@sagong/api";
 import { recordOrEmpty } from "@sagong/base";
 import type { LatestChange } from "@sagong/insight/status";
-import type { ChangeMark, HealthPeriod, TimelineRow } from "../protocol/timeline.js";
-import type { TimeView } from "./time-view.js";
+import type { ChangeMark, HealthPeriod, TimelineRow } from "../protocol/timeline.ts";
+import type { TimeView } from "./time-view.ts";
 
 export interface WatchedObject {
   readonly type: string;

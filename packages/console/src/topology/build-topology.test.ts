@@ -1,11 +1,11 @@
 import { DEPLOYMENTS, INGRESSES, type KubeObject, type Resource, SERVICES } from "@sagong/api";
 import type { Answer } from "@sagong/insight/why";
 import { expect, it } from "vitest";
-import type { Topology } from "../protocol/topology.js";
-import { buildTopology } from "./build-topology.js";
-import { markProblems } from "./mark-problems.js";
-import { idOf, itemOf, type TopologyItem } from "./topology-item.js";
-import { topologyTree } from "./topology-tree.js";
+import type { Topology } from "../protocol/topology.ts";
+import { buildTopology } from "./build-topology.ts";
+import { markProblems } from "./mark-problems.ts";
+import { idOf, itemOf, type TopologyItem } from "./topology-item.ts";
+import { topologyTree } from "./topology-tree.ts";
 
 const labels = { app: "web" };
 

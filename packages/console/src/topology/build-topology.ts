@@ -1,9 +1,9 @@
 /** Chooses the objects before and behind one object, and turns them into boxes and links. Pure. */
 import { formatCount, naturalOrder } from "@sagong/base";
 import { stateRank } from "@sagong/insight/state";
-import type { Topology, TopologyBox, TopologyMember } from "../protocol/topology.js";
-import { type GraphNode, type NamespaceContents, ObjectGraph } from "./object-graph.js";
-import type { TopologyItem } from "./topology-item.js";
+import type { Topology, TopologyBox, TopologyMember } from "../protocol/topology.ts";
+import { type GraphNode, type NamespaceContents, ObjectGraph } from "./object-graph.ts";
+import type { TopologyItem } from "./topology-item.ts";
 
 /** Maximum number of boxes on each side of the current object. */
 const MAX_BOXES = 20;

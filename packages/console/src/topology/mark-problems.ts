@@ -1,8 +1,8 @@
 /** Adds the answers of `why` to a topology. They also find faults that no status shows. Pure. */
 import { isTransient, withAnswer } from "@sagong/insight/state";
 import { type Answer, firstCause } from "@sagong/insight/why";
-import type { Topology, TopologyBox, TopologyLink } from "../protocol/topology.js";
-import { DATA_TYPES, idOf, ROUTING_TYPES } from "./topology-item.js";
+import type { Topology, TopologyBox, TopologyLink } from "../protocol/topology.ts";
+import { DATA_TYPES, idOf, ROUTING_TYPES } from "./topology-item.ts";
 
 /** `answers` has the answer about the object of a box, by the id of the box. */
 export function markProblems(topology: Topology, answers: ReadonlyMap<string, Answer>): Topology {

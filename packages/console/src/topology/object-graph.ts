@@ -6,7 +6,7 @@ import {
   idOf,
   type ItemReference,
   type TopologyItem,
-} from "./topology-item.js";
+} from "./topology-item.ts";
 
 export interface NamespaceContents {
   /** The object that the topology is about. It is among `items`. */

@@ -7,8 +7,8 @@ import type { HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import type { Labels } from "@sagong/api/selectors";
 import { referencesOf } from "@sagong/insight/references";
-import type { ObjectLocation } from "../protocol/objects.js";
-import type { Health } from "../protocol/table.js";
+import type { ObjectLocation } from "../protocol/objects.ts";
+import type { Health } from "../protocol/table.ts";
 
 export interface TopologyItem extends ObjectLocation {
   readonly kind: string;

@@ -1,5 +1,5 @@
 /** Arranges a topology as nested lists, for screen readers and narrow screens. Pure. */
-import type { Topology, TopologyBox } from "../protocol/topology.js";
+import type { Topology, TopologyBox } from "../protocol/topology.ts";
 
 export interface TopologyBranch {
   readonly box: TopologyBox;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { colourYaml } from "./colour-yaml.js";
+import { colourYaml } from "./colour-yaml.ts";
 
 const YAML = `items:
 - image: web:2

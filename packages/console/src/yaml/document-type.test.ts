@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { documentTypeAt } from "./document-type.js";
+import { documentTypeAt } from "./document-type.ts";
 
 it("documentTypeAt() reads only the document around the position", () => {
   const text =

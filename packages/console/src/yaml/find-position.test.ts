@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { findPosition, pathOfField, type YamlPosition } from "./find-position.js";
+import { findPosition, pathOfField, type YamlPosition } from "./find-position.ts";
 
 /** Finds the position of `▮` in a text. */
 function positionAtMarker(text: string): YamlPosition | undefined {

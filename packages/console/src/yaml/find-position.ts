@@ -3,8 +3,8 @@
  * so it is read line by line, upwards from the position. Supports block style, which Kubernetes'
  * tools write. Pure.
  */
-import { ITEM } from "../protocol/schema.js";
-import { indentOf, readLine, type YamlLine } from "./read-line.js";
+import { ITEM } from "../protocol/schema.ts";
+import { indentOf, readLine, type YamlLine } from "./read-line.ts";
 
 export interface YamlPosition {
   /** Path to the map or list item around the position: `["spec", "containers", "[]"]`. */

@@ -5,9 +5,9 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { errorText, isRecord } from "@sagong/base";
 import { writeCertificateRequest } from "@sagong/client/pki";
-import { type AcmeClient, AcmeError, describeProblem, locationOf } from "./acme-client.js";
-import { newPrivateKey } from "./acme-store.js";
-import type { OpenOrder } from "./plan.js";
+import { type AcmeClient, AcmeError, describeProblem, locationOf } from "./acme-client.ts";
+import { newPrivateKey } from "./acme-store.ts";
+import type { OpenOrder } from "./plan.ts";
 
 export interface DownloadedCertificate {
   /** PEM certificates, the host's first. */

@@ -9,8 +9,8 @@ import { equalTrees } from "@sagong/api/codec";
 import { ACME_CHALLENGES, findAcmeHost, formatAcmeHost } from "@sagong/api/extensions";
 import type { ConfigMap, Secret } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
-import type { PastOrder } from "./order-limits.js";
-import type { Attempt } from "./plan.js";
+import type { PastOrder } from "./order-limits.ts";
+import type { Attempt } from "./plan.ts";
 
 const ACCOUNT = { namespace: "kube-system", name: "acme-account" } as const;
 const ORDERS = { namespace: "kube-system", name: "acme-orders" } as const;

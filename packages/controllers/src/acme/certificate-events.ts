@@ -2,7 +2,7 @@
 import { ACME_REASONS, acmeMessagePrefix } from "@sagong/api/extensions";
 import type { Clock } from "@sagong/base";
 import { type ControllerContext, EventRecorder } from "@sagong/client/controller";
-import type { WantedCertificate } from "./wanted-certificates.js";
+import type { WantedCertificate } from "./wanted-certificates.ts";
 
 type Reason = (typeof ACME_REASONS)[keyof typeof ACME_REASONS];
 

@@ -7,20 +7,20 @@ import { ACME_REASONS, type AcmeSettings, issuedAnnotations } from "@sagong/api/
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import type { ControllerContext } from "@sagong/client/controller";
-import { AcmeClient, AcmeError } from "./acme-client.js";
-import { advanceOrder, createOrder, type DownloadedCertificate } from "./acme-order.js";
-import { type AcmeStore, createOrUpdate, toBase64 } from "./acme-store.js";
-import type { CertificateEvents } from "./certificate-events.js";
-import { markIssued } from "./order-limits.js";
+import { AcmeClient, AcmeError } from "./acme-client.ts";
+import { advanceOrder, createOrder, type DownloadedCertificate } from "./acme-order.ts";
+import { type AcmeStore, createOrUpdate, toBase64 } from "./acme-store.ts";
+import type { CertificateEvents } from "./certificate-events.ts";
+import { markIssued } from "./order-limits.ts";
 import {
   type Attempt,
   type CertificateStep,
   type OpenOrder,
   planCertificate,
   renewalTimeOf,
-} from "./plan.js";
-import { readRenewalId, RenewalChecks } from "./renewal-checks.js";
-import type { WantedCertificate } from "./wanted-certificates.js";
+} from "./plan.ts";
+import { readRenewalId, RenewalChecks } from "./renewal-checks.ts";
+import type { WantedCertificate } from "./wanted-certificates.ts";
 
 export interface IssuerTask {
   /** Key of the secret. */

@@ -3,7 +3,7 @@
  * apply to past orders, so deleting and recreating objects does not get around them. Pure.
  */
 import { hashText } from "@sagong/base";
-import type { WantedCertificate } from "./wanted-certificates.js";
+import type { WantedCertificate } from "./wanted-certificates.ts";
 
 /** An order of the last week. Names are stored as hashes, to keep the history small. */
 export interface PastOrder {

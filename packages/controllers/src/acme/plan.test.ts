@@ -1,9 +1,9 @@
 import { issuedAnnotations } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { markIssued, type PastOrder, pruneHistory } from "./order-limits.js";
-import { type Attempt, type CertificateFacts, planCertificate } from "./plan.js";
-import type { WantedCertificate } from "./wanted-certificates.js";
+import { markIssued, type PastOrder, pruneHistory } from "./order-limits.ts";
+import { type Attempt, type CertificateFacts, planCertificate } from "./plan.ts";
+import type { WantedCertificate } from "./wanted-certificates.ts";
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 1_440 * MINUTE_MS;

@@ -2,8 +2,8 @@
 import { type IssuedCertificate, readIssuedCertificate } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { backoffMs, type BackoffPolicy, hashText } from "@sagong/base";
-import { findReachedLimit, newPastOrder, type PastOrder } from "./order-limits.js";
-import type { WantedCertificate } from "./wanted-certificates.js";
+import { findReachedLimit, newPastOrder, type PastOrder } from "./order-limits.ts";
+import type { WantedCertificate } from "./wanted-certificates.ts";
 
 /** The tries to get one certificate. It is removed when the certificate is stored. */
 export interface Attempt {

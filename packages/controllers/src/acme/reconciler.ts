@@ -32,16 +32,16 @@ import {
 import { CONTROLLER_NAME, isOurIngress } from "@sagong/api/kinds";
 import { errorText, type Labels } from "@sagong/base";
 import type { Controller, ControllerContext, WorkQueue } from "@sagong/client/controller";
-import { AcmeStore, type OrderBook } from "./acme-store.js";
-import { CertificateEvents, REPEAT_MS } from "./certificate-events.js";
-import { CertificateIssuer, type IssuerTask } from "./certificate-issuer.js";
-import { pruneHistory } from "./order-limits.js";
-import type { AcmeOptions } from "./starter.js";
+import { AcmeStore, type OrderBook } from "./acme-store.ts";
+import { CertificateEvents, REPEAT_MS } from "./certificate-events.ts";
+import { CertificateIssuer, type IssuerTask } from "./certificate-issuer.ts";
+import { pruneHistory } from "./order-limits.ts";
+import type { AcmeOptions } from "./starter.ts";
 import {
   findWantedCertificates,
   type HostUsers,
   type WantedCertificates,
-} from "./wanted-certificates.js";
+} from "./wanted-certificates.ts";
 
 const PASS = "certificates";
 /** Changes within this time share a pass. */

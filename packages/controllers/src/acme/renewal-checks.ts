@@ -9,10 +9,10 @@ import type { Secret } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import type { ControllerContext } from "@sagong/client/controller";
 import { renewalIdOf } from "@sagong/rpc/x509";
-import { type AcmeClient, AcmeError, retryAfterMs } from "./acme-client.js";
-import type { CertificateEvents } from "./certificate-events.js";
-import { chooseInRenewalWindow } from "./renewal-window.js";
-import type { WantedCertificate } from "./wanted-certificates.js";
+import { type AcmeClient, AcmeError, retryAfterMs } from "./acme-client.ts";
+import type { CertificateEvents } from "./certificate-events.ts";
+import { chooseInRenewalWindow } from "./renewal-window.ts";
+import type { WantedCertificate } from "./wanted-certificates.ts";
 
 export interface RenewalCheck {
   readonly wanted: WantedCertificate;

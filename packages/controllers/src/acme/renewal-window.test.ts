@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { chooseInRenewalWindow } from "./renewal-window.js";
+import { chooseInRenewalWindow } from "./renewal-window.ts";
 
 const DAY_MS = 86_400_000;
 const dateOf = (day: number): string => new Date(day * DAY_MS).toISOString();

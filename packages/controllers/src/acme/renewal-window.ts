@@ -1,6 +1,6 @@
 /** Chooses a time in the authority's window for renewal (RFC 9773, 4.2). Pure. */
 import { hashText, isRecord } from "@sagong/base";
-import { AcmeError, type AcmeResponse } from "./acme-client.js";
+import { AcmeError, type AcmeResponse } from "./acme-client.ts";
 
 export interface RenewalChoice {
   readonly renewAtMs: number;

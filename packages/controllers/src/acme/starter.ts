@@ -50,7 +50,7 @@ export class AcmeStarter implements Controller {
 
   async #load(): Promise<void> {
     const { signal } = this.#closing;
-    const { AcmeController } = await import("./reconciler.js");
+    const { AcmeController } = await import("./reconciler.ts");
     signal.throwIfAborted();
     const controller = new AcmeController(this.#context, this.#options);
     this.#controller = controller;

@@ -1,6 +1,6 @@
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { describe, expect, it } from "vitest";
-import { findWantedCertificates, type HostUsers } from "./wanted-certificates.js";
+import { findWantedCertificates, type HostUsers } from "./wanted-certificates.ts";
 
 const HOST = "shop.example.test";
 const ASKS = { "kubernetes.io/tls-acme": "true" };

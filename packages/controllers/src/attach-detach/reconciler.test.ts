@@ -10,7 +10,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { uniqueVolumeName } from "@sagong/client/controller";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { AttachDetachController } from "./reconciler.js";
+import { AttachDetachController } from "./reconciler.ts";
 
 const DRIVER = "disks.example.com";
 const UNIQUE = uniqueVolumeName({ driver: DRIVER, handle: "h" });

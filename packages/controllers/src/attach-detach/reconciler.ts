@@ -33,7 +33,7 @@ import {
   writeStatus,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
-import { planAttachments } from "./plan.js";
+import { planAttachments } from "./plan.ts";
 
 const BY_VOLUME: IndexDefinition<VolumeAttachment> = {
   keysOf: ({ spec }) => [spec.source.persistentVolumeName ?? ""],

@@ -3,8 +3,8 @@ import { CONFIG_MAPS, ifFound, NAMESPACES, SECRETS } from "@sagong/api";
 import { BootstrapTokenAuthenticator } from "@sagong/apiserver";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { BootstrapTokenCleaner } from "../bootstrap-token-cleaner/reconciler.js";
-import { BootstrapSigner } from "./reconciler.js";
+import { BootstrapTokenCleaner } from "../bootstrap-token-cleaner/reconciler.ts";
+import { BootstrapSigner } from "./reconciler.ts";
 
 const TOKEN = "07401b.f395accd246ae52d";
 const KEY = { namespace: "kube-system", name: "bootstrap-token-07401b" };

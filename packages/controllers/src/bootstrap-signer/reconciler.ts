@@ -5,7 +5,7 @@
 import { CONFIG_MAPS, SECRETS } from "@sagong/api";
 import { type ControllerContext, QueueController } from "@sagong/client/controller";
 import { BOOTSTRAP_NAMESPACE, BOOTSTRAP_TOKEN_TYPE } from "@sagong/client/pki";
-import { planSignatures } from "./plan.js";
+import { planSignatures } from "./plan.ts";
 
 const KEY = "kube-public/cluster-info";
 

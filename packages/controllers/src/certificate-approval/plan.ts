@@ -7,7 +7,7 @@ import {
   certificateRequestOf,
   KUBELET_CLIENT_SIGNER,
   kubeletClientError,
-} from "../certificate-signing/plan.js";
+} from "../certificate-signing/plan.ts";
 
 export interface Approval {
   /** Subresource of certificatesigningrequests that the author must be allowed to create. */

@@ -16,8 +16,8 @@ import type { SubjectAccessReview } from "@sagong/api/gen/authorization-v1";
 import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
 import { SUBJECT_ACCESS_REVIEW } from "@sagong/api/kinds";
 import { type Controller, type ControllerContext, ObjectQueue } from "@sagong/client/controller";
-import { planApproval } from "./plan.js";
-import { parseServingRequest, type KnownAddresses, ownsAddresses } from "./serving-addresses.js";
+import { planApproval } from "./plan.ts";
+import { parseServingRequest, type KnownAddresses, ownsAddresses } from "./serving-addresses.ts";
 
 export class CertificateApprovalController implements Controller {
   readonly name: string = "certificatesigningrequest-approving";

@@ -9,7 +9,7 @@ import {
   certificateRequestOf,
   KUBELET_SERVING_SIGNER,
   kubeletServingError,
-} from "../certificate-signing/plan.js";
+} from "../certificate-signing/plan.ts";
 
 export interface KnownAddresses {
   readonly nodes: readonly Node[];

@@ -2,7 +2,7 @@
 import { CERTIFICATE_SIGNING_REQUESTS, isApiError, type Stored } from "@sagong/api";
 import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
 import { type Controller, type ControllerContext, ObjectQueue } from "@sagong/client/controller";
-import { requestExpiryMs } from "./plan.js";
+import { requestExpiryMs } from "./plan.ts";
 
 export class CertificateCleaner implements Controller {
   readonly name: string = "certificatesigningrequest-cleaner";

@@ -11,9 +11,9 @@ import { openPki, writeCertificateRequest } from "@sagong/client/pki";
 import { MAIL_REQUEST, NODE_REQUEST, SERVER_REQUEST } from "@sagong/fixtures/certificate-requests";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterAll, afterEach, beforeEach, describe, expect, it } from "vitest";
-import { CertificateApprovalController } from "../certificate-approval/reconciler.js";
-import { CertificateCleaner } from "../certificate-cleaner/reconciler.js";
-import { CertificateSigningController } from "./reconciler.js";
+import { CertificateApprovalController } from "../certificate-approval/reconciler.ts";
+import { CertificateCleaner } from "../certificate-cleaner/reconciler.ts";
+import { CertificateSigningController } from "./reconciler.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-signing-"));
 afterAll(() => rmSync(dir, { recursive: true }));

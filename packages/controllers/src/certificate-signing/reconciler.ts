@@ -14,7 +14,7 @@ import {
   writeStatus,
 } from "@sagong/client/controller";
 import { type CertificateRequest, type KeyPair, signCertificateRequest } from "@sagong/client/pki";
-import { planSigning } from "./plan.js";
+import { planSigning } from "./plan.ts";
 
 export interface CertificateSigningOptions {
   /** Returns the certificate authority's current key pair (ECDSA P-256). */

@@ -2,7 +2,7 @@ import { CLUSTER_ROLES } from "@sagong/api";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { ClusterRoleAggregationController } from "./reconciler.js";
+import { ClusterRoleAggregationController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 beforeEach(async () => {

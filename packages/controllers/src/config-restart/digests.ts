@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { writeJson } from "@sagong/api/codec";
 import type { ConfigMap, Secret } from "@sagong/api/gen/core-v1";
-import type { Digests } from "./plan.js";
+import type { Digests } from "./plan.ts";
 
 /** A missing object is undefined. */
 export interface UsedConfiguration {

@@ -2,8 +2,8 @@ import { CONFIG_MAPS, DEPLOYMENTS, SECRETS } from "@sagong/api";
 import { CONFIGURATION_DIGEST, RESTART_ON_CHANGE } from "@sagong/api/extensions";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, expect, it } from "vitest";
-import { digestsOf } from "./digests.js";
-import { ConfigRestartController } from "./reconciler.js";
+import { digestsOf } from "./digests.ts";
+import { ConfigRestartController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 afterEach(() => cluster.close());

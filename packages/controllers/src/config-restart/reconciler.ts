@@ -23,8 +23,8 @@ import {
   QueueController,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
-import { digestsOf } from "./digests.js";
-import { restartPatch } from "./plan.js";
+import { digestsOf } from "./digests.ts";
+import { restartPatch } from "./plan.ts";
 
 type Workload = Deployment | StatefulSet | DaemonSet;
 

@@ -2,7 +2,7 @@ import type { Stored } from "@sagong/api";
 import type { CronJob, CronJobSpec, CronJobStatus, Job } from "@sagong/api/gen/batch-v1";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
-import { planCronJob } from "./plan.js";
+import { planCronJob } from "./plan.ts";
 
 const NOW = Date.parse("2026-01-01T12:00:30Z");
 const CREATED = "2026-01-01T11:59:30Z";

@@ -10,7 +10,7 @@ import type { ObjectReference } from "@sagong/api/gen/core-v1";
 import { type CronTimes, cronTimes, timeText, zonedTimeText } from "@sagong/api/meta";
 import { compareText } from "@sagong/base";
 import { controllerRef, referenceTo } from "@sagong/client/controller";
-import { finishedConditionOf, isFinished } from "../job/conditions.js";
+import { finishedConditionOf, isFinished } from "../job/conditions.ts";
 
 export interface CronJobObservation {
   readonly cronJob: Stored<CronJob>;

@@ -3,9 +3,9 @@ import type { CronJob, CronJobSpec, Job } from "@sagong/api/gen/batch-v1";
 import type { ObjectClient } from "@sagong/client";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
-import { JobController } from "../job/reconciler.js";
-import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.js";
-import { CronJobController } from "./reconciler.js";
+import { JobController } from "../job/reconciler.ts";
+import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.ts";
+import { CronJobController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 afterEach(() => cluster.close());

@@ -20,7 +20,7 @@ import {
   referenceTo,
   writeStatus,
 } from "@sagong/client/controller";
-import { activeReference, type CronJobEvent, planCronJob } from "./plan.js";
+import { activeReference, type CronJobEvent, planCronJob } from "./plan.ts";
 
 export class CronJobController extends QueueController {
   readonly name: string = "cronjob";

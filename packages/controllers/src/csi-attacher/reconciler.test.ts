@@ -7,9 +7,9 @@ import {
 import { ControllerCapability, ControllerService } from "@sagong/api/gen/grpc/csi";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.js";
-import { registerSidecarlessDriver } from "../testing/lone-driver.js";
-import { CsiAttacher } from "./reconciler.js";
+import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.ts";
+import { registerSidecarlessDriver } from "../testing/lone-driver.ts";
+import { CsiAttacher } from "./reconciler.ts";
 
 const DRIVER = "disks.example.com";
 const NAME = { name: "a" };

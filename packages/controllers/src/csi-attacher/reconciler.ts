@@ -18,8 +18,8 @@ import {
   QueueController,
   writeStatus,
 } from "@sagong/client/controller";
-import { DriverAccess } from "../csi-drivers/driver-access.js";
-import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.js";
+import { DriverAccess } from "../csi-drivers/driver-access.ts";
+import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.ts";
 
 /** Annotations of a VolumeAttachment. The first one is also used by external-attacher. */
 const NODE_ID = "csi.alpha.kubernetes.io/node-id";

@@ -3,7 +3,7 @@ import { type Clock, errorText } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import { agentAddress, type NodeClient, requestAgent } from "@sagong/client/agent";
 import { type MethodDescriptor, StatusCode } from "@sagong/rpc";
-import { DriverError, type DriverLocation, type StorageDrivers } from "./storage-drivers.js";
+import { DriverError, type DriverLocation, type StorageDrivers } from "./storage-drivers.ts";
 
 export interface AgentDriversDependencies {
   readonly clock: Clock;

@@ -13,7 +13,7 @@ import {
   type DriverLocation,
   nodesWithDriver,
   type StorageDrivers,
-} from "./storage-drivers.js";
+} from "./storage-drivers.ts";
 
 export interface FoundDriver extends DriverLocation {
   /** Values of `ControllerCapability`. */

@@ -1,6 +1,6 @@
 import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { type ContentObservation, planContent } from "./content-source.js";
+import { type ContentObservation, planContent } from "./content-source.ts";
 
 const DRIVER = "disks.example.com";
 const OF_SNAPSHOT = { apiGroup: "snapshot.storage.k8s.io", kind: "VolumeSnapshot", name: "snap" };

@@ -16,9 +16,9 @@ import { NODES_WITHOUT_ROOM, SELECTED_NODE } from "@sagong/api/types";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { StatusCode } from "@sagong/rpc";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.js";
-import { registerSidecarlessDriver } from "../testing/lone-driver.js";
-import { CLONE_PROTECTION, CsiProvisioner } from "./reconciler.js";
+import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.ts";
+import { registerSidecarlessDriver } from "../testing/lone-driver.ts";
+import { CLONE_PROTECTION, CsiProvisioner } from "./reconciler.ts";
 
 const { CREATE_DELETE_VOLUME, CLONE_VOLUME } = ControllerCapability;
 const DRIVER = "disks.example.com";

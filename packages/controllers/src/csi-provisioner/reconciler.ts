@@ -40,18 +40,18 @@ import {
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
 import { StatusCode } from "@sagong/rpc";
-import { DriverAccess, type FoundDriver } from "../csi-drivers/driver-access.js";
-import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.js";
-import { SecretTemplateError } from "../volume-snapshot/secret-reference.js";
-import { type ContentPlan, planContent } from "./content-source.js";
-import { VolumeRemover } from "./volume-remover.js";
+import { DriverAccess, type FoundDriver } from "../csi-drivers/driver-access.ts";
+import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.ts";
+import { SecretTemplateError } from "../volume-snapshot/secret-reference.ts";
+import { type ContentPlan, planContent } from "./content-source.ts";
+import { VolumeRemover } from "./volume-remover.ts";
 import {
   validateCreatedVolume,
   volumeNameOf,
   volumeOf,
   volumeRequest,
   volumeSecrets,
-} from "./volume-request.js";
+} from "./volume-request.ts";
 
 const UNBOUND: IndexDefinition<PersistentVolumeClaim> = {
   keysOf: ({ spec }) => (spec?.volumeName ? [] : [""]),

@@ -16,9 +16,9 @@ import {
   referenceTo,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
-import type { DriverAccess } from "../csi-drivers/driver-access.js";
-import { DriverError } from "../csi-drivers/storage-drivers.js";
-import { REMOVAL, REMOVAL_SECRET } from "./volume-request.js";
+import type { DriverAccess } from "../csi-drivers/driver-access.ts";
+import { DriverError } from "../csi-drivers/storage-drivers.ts";
+import { REMOVAL, REMOVAL_SECRET } from "./volume-request.ts";
 
 const BY_VOLUME: IndexDefinition<VolumeAttachment> = {
   keysOf: ({ spec }) => [spec.source.persistentVolumeName ?? ""],

@@ -28,7 +28,7 @@ import {
   VOLUME_PROTECTION,
 } from "@sagong/api/types";
 import { referenceTo } from "@sagong/client/controller";
-import { secretReference } from "../volume-snapshot/secret-reference.js";
+import { secretReference } from "../volume-snapshot/secret-reference.ts";
 
 /** Volume annotations that name the secret needed to delete the volume. */
 export const REMOVAL_SECRET = {

@@ -10,9 +10,9 @@ import {
 } from "@sagong/api/gen/grpc/csi";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.js";
-import { registerSidecarlessDriver } from "../testing/lone-driver.js";
-import { CsiResizer } from "./reconciler.js";
+import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.ts";
+import { registerSidecarlessDriver } from "../testing/lone-driver.ts";
+import { CsiResizer } from "./reconciler.ts";
 
 const DRIVER = "disks.example.com";
 const DATA = { namespace: "default", name: "data" };

@@ -37,10 +37,10 @@ import {
   referenceTo,
   writeStatus,
 } from "@sagong/client/controller";
-import { DriverAccess } from "../csi-drivers/driver-access.js";
-import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.js";
-import type { ClaimEvent } from "../persistent-volume/plan.js";
-import { EXPANDED } from "../persistent-volume/plan-expansion.js";
+import { DriverAccess } from "../csi-drivers/driver-access.ts";
+import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.ts";
+import type { ClaimEvent } from "../persistent-volume/plan.ts";
+import { EXPANDED } from "../persistent-volume/plan-expansion.ts";
 
 const RETRY_MS = 10_000;
 /** Claim condition that means that the node still has to expand the file system. */

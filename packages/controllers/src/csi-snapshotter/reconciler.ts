@@ -44,8 +44,8 @@ import {
   writeStatus,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
-import { DriverAccess, type FoundDriver } from "../csi-drivers/driver-access.js";
-import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.js";
+import { DriverAccess, type FoundDriver } from "../csi-drivers/driver-access.ts";
+import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.ts";
 
 const BY_HANDLE: IndexDefinition<PersistentVolume> = {
   keysOf: ({ spec }) => (spec?.csi ? [`${spec.csi.driver} ${spec.csi.volumeHandle}`] : []),

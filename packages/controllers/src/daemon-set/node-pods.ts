@@ -2,8 +2,8 @@
 import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { compareText } from "@sagong/base";
-import { HASH_LABEL, type NodePlacement } from "./placement.js";
-import { nodeNameOf } from "./placement.js";
+import { HASH_LABEL, type NodePlacement } from "./placement.ts";
+import { nodeNameOf } from "./placement.ts";
 
 export interface NodePods extends NodePlacement {
   readonly name: string;

@@ -1,8 +1,8 @@
 import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Node, PodSpec, Taint } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { daemonTemplate, pinToNode, placementOf } from "./placement.js";
-import { nodeNameOf } from "./placement.js";
+import { daemonTemplate, pinToNode, placementOf } from "./placement.ts";
+import { nodeNameOf } from "./placement.ts";
 
 const CONTAINERS = [{ name: "c" }];
 

@@ -3,7 +3,7 @@ import type { DaemonSet, DaemonSetUpdateStrategy } from "@sagong/api/gen/apps-v1
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
-import { type DaemonSetPlan, planDaemonSet } from "./plan.js";
+import { type DaemonSetPlan, planDaemonSet } from "./plan.ts";
 
 const NOW = Date.parse("2026-01-01T00:10:00Z");
 

@@ -15,15 +15,15 @@ import {
   nextAvailableAtMs,
 } from "@sagong/api/types";
 import { isBeingDeleted } from "@sagong/client/controller";
-import { isUpdated, type NodePods, podsByNode } from "./node-pods.js";
-import { nodeNameOf, placementOf } from "./placement.js";
+import { isUpdated, type NodePods, podsByNode } from "./node-pods.ts";
+import { nodeNameOf, placementOf } from "./placement.ts";
 import {
   type DaemonChange,
   maxSurgeOf,
   NO_CHANGE,
   planRolloutStep,
   type Rollout,
-} from "./rolling-update.js";
+} from "./rolling-update.ts";
 
 export interface DaemonSetObservation {
   readonly daemonSet: DaemonSet;

@@ -18,10 +18,10 @@ import {
   type Revisions,
   writeStatus,
 } from "@sagong/client/controller";
-import { FailureBackoff } from "./failure-backoff.js";
-import { daemonTemplate, HASH_LABEL, nodeNameOf, pinToNode } from "./placement.js";
-import { isFailed, planDaemonSet } from "./plan.js";
-import type { DaemonChange } from "./rolling-update.js";
+import { FailureBackoff } from "./failure-backoff.ts";
+import { daemonTemplate, HASH_LABEL, nodeNameOf, pinToNode } from "./placement.ts";
+import { isFailed, planDaemonSet } from "./plan.ts";
+import type { DaemonChange } from "./rolling-update.ts";
 
 export class DaemonSetController extends QueueController {
   readonly name: string = "daemonset";

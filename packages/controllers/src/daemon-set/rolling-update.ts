@@ -13,7 +13,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { resolvePercent } from "@sagong/api/meta";
 import { type AvailabilityOptions, isAvailable } from "@sagong/api/types";
 import { isBeingDeleted } from "@sagong/client/controller";
-import { isUpdated, type NodePods } from "./node-pods.js";
+import { isUpdated, type NodePods } from "./node-pods.ts";
 
 export interface DaemonChange {
   /** Names of the nodes that need a new pod. */

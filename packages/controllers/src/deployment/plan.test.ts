@@ -8,8 +8,8 @@ import {
   HISTORY_ANNOTATION,
   MAX_ANNOTATION,
   nameOf,
-} from "./new-replica-set.js";
-import { type DeploymentAction, type DeploymentPlan, planDeployment } from "./plan.js";
+} from "./new-replica-set.ts";
+import { type DeploymentAction, type DeploymentPlan, planDeployment } from "./plan.ts";
 
 const NOW = Date.parse("2026-01-01T01:00:00Z");
 /**

@@ -8,12 +8,12 @@ import type { Stored } from "@sagong/api";
 import { compareIntegers, equalTrees, type Integer, increment } from "@sagong/api/codec";
 import type { Deployment, DeploymentStatus, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { revisionOf } from "@sagong/api/types";
-import { copiedAnnotations, findNewReplicaSet, nameOf } from "./new-replica-set.js";
-import { isRecreate, type ReplicaSets, type ScalingPlan, sizeOf } from "./replica-set-sizes.js";
-import { surplusReplicaSets } from "./revision-history-limit.js";
-import { rolloutRecreate, rolloutRolling } from "./rolling-update.js";
-import { isScalingEvent, scale, sizeAnnotations } from "./scaling.js";
-import { calculateStatus } from "./status.js";
+import { copiedAnnotations, findNewReplicaSet, nameOf } from "./new-replica-set.ts";
+import { isRecreate, type ReplicaSets, type ScalingPlan, sizeOf } from "./replica-set-sizes.ts";
+import { surplusReplicaSets } from "./revision-history-limit.ts";
+import { rolloutRecreate, rolloutRolling } from "./rolling-update.ts";
+import { isScalingEvent, scale, sizeAnnotations } from "./scaling.ts";
+import { calculateStatus } from "./status.ts";
 
 export interface DeploymentObservation {
   readonly deployment: Deployment;

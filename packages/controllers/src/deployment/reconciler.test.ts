@@ -3,10 +3,10 @@ import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { ReplicaSetController } from "../replica-set/reconciler.js";
-import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.js";
-import { nameOf } from "./new-replica-set.js";
-import { DeploymentController } from "./reconciler.js";
+import { ReplicaSetController } from "../replica-set/reconciler.ts";
+import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.ts";
+import { nameOf } from "./new-replica-set.ts";
+import { DeploymentController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 let server: UnreliableClient;

@@ -31,8 +31,8 @@ import {
   selects,
   writeStatus,
 } from "@sagong/client/controller";
-import { HASH_LABEL, hasTemplateOf, nameOf } from "./new-replica-set.js";
-import { type DeploymentAction, planDeployment } from "./plan.js";
+import { HASH_LABEL, hasTemplateOf, nameOf } from "./new-replica-set.ts";
+import { type DeploymentAction, planDeployment } from "./plan.ts";
 
 type Create = Extract<DeploymentAction, { kind: "create" }>;
 type Update = Extract<DeploymentAction, { kind: "update" }>;

@@ -2,7 +2,7 @@
 import { compareIntegers } from "@sagong/api/codec";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { revisionOf } from "@sagong/api/types";
-import { isBehind, podsOf, sizeOf } from "./replica-set-sizes.js";
+import { isBehind, podsOf, sizeOf } from "./replica-set-sizes.ts";
 
 const DEFAULT_HISTORY = 10;
 

@@ -25,8 +25,8 @@ import {
   sizeOf,
   sum,
   wantedOf,
-} from "./replica-set-sizes.js";
-import { compareByAge } from "./new-replica-set.js";
+} from "./replica-set-sizes.ts";
+import { compareByAge } from "./new-replica-set.ts";
 
 /**
  * Removes all old pods before the first new one is created. `oldPodsLive`: whether an old pod has

@@ -3,10 +3,10 @@ import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { asStored } from "@sagong/api/testing";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { resolveFenceposts, type ScalingPlan, sizeOf } from "./replica-set-sizes.js";
-import { DESIRED_ANNOTATION, findNewReplicaSet, MAX_ANNOTATION } from "./new-replica-set.js";
-import { rolloutRecreate, rolloutRolling } from "./rolling-update.js";
-import { isScalingEvent, scale } from "./scaling.js";
+import { resolveFenceposts, type ScalingPlan, sizeOf } from "./replica-set-sizes.ts";
+import { DESIRED_ANNOTATION, findNewReplicaSet, MAX_ANNOTATION } from "./new-replica-set.ts";
+import { rolloutRecreate, rolloutRolling } from "./rolling-update.ts";
+import { isScalingEvent, scale } from "./scaling.ts";
 
 type Bound = number | string;
 

@@ -17,8 +17,8 @@ import {
   sizeOf,
   sum,
   wantedOf,
-} from "./replica-set-sizes.js";
-import { compareByAge, DESIRED_ANNOTATION, MAX_ANNOTATION } from "./new-replica-set.js";
+} from "./replica-set-sizes.ts";
+import { compareByAge, DESIRED_ANNOTATION, MAX_ANNOTATION } from "./new-replica-set.ts";
 
 /**
  * Annotations that record the deployment's size when a replica set was scaled. A later `scale` uses

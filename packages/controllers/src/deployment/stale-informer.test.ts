@@ -2,9 +2,9 @@ import { DEPLOYMENTS, REPLICA_SETS } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { ReplicaSetController } from "../replica-set/reconciler.js";
-import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.js";
-import { DeploymentController } from "./reconciler.js";
+import { ReplicaSetController } from "../replica-set/reconciler.ts";
+import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.ts";
+import { DeploymentController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 let link: UnreliableClient;

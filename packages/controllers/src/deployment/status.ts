@@ -17,7 +17,7 @@ import {
   sizeOf,
   sum,
   wantedOf,
-} from "./replica-set-sizes.js";
+} from "./replica-set-sizes.ts";
 
 export interface StatusInput extends ReplicaSets {
   /** Name of the replica set that is being created now. */

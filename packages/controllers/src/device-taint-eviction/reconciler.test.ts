@@ -9,7 +9,7 @@ import type { DeviceTaintSelector, DeviceToleration } from "@sagong/api/gen/reso
 import { consumerOf } from "@sagong/api/types";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { DeviceTaintEvictionController } from "./reconciler.js";
+import { DeviceTaintEvictionController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 beforeEach(async () => {

@@ -29,7 +29,7 @@ import {
   referenceTo,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
-import { evictionTimeMs, isEvicting, planCondition, taintsFromPool } from "./plan.js";
+import { evictionTimeMs, isEvicting, planCondition, taintsFromPool } from "./plan.ts";
 
 const BY_POOL: IndexDefinition<ResourceSlice> = {
   keysOf: ({ spec }) => [`${spec.driver}/${spec.pool.name}`],

@@ -3,7 +3,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
-import { type BudgetPlan, planBudget } from "./plan.js";
+import { type BudgetPlan, planBudget } from "./plan.ts";
 
 const NOW = Date.parse("2026-01-01T01:00:00Z");
 const ago = (seconds: number): string =>

@@ -2,9 +2,9 @@ import { DEPLOYMENTS, keyOf, POD_DISRUPTION_BUDGETS, PODS } from "@sagong/api";
 import type { PodDisruptionBudgetStatus } from "@sagong/api/gen/policy-v1";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
-import { DeploymentController } from "../deployment/reconciler.js";
-import { ReplicaSetController } from "../replica-set/reconciler.js";
-import { DisruptionController } from "./reconciler.js";
+import { DeploymentController } from "../deployment/reconciler.ts";
+import { ReplicaSetController } from "../replica-set/reconciler.ts";
+import { DisruptionController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 afterEach(() => cluster.close());

@@ -29,7 +29,7 @@ import {
   writeStatus,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
-import { type OwnerScale, planBudget } from "./plan.js";
+import { type OwnerScale, planBudget } from "./plan.ts";
 
 /**
  * Estimated time per pod in microseconds, for looking up the pod's controller and that controller's

@@ -3,7 +3,7 @@ import type { PodCondition } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, expect, it } from "vitest";
-import { StaleTargetController } from "./stale-disruption-targets.js";
+import { StaleTargetController } from "./stale-disruption-targets.ts";
 
 let cluster: ControllerCluster;
 afterEach(() => cluster.close());

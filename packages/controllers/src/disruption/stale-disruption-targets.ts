@@ -7,7 +7,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { withCondition } from "@sagong/api/kinds";
 import { isActive } from "@sagong/api/types";
 import { type ControllerContext, QueueController, writeStatus } from "@sagong/client/controller";
-import { DELETION_LIMIT_MS } from "./plan.js";
+import { DELETION_LIMIT_MS } from "./plan.ts";
 
 const TYPE = "DisruptionTarget";
 

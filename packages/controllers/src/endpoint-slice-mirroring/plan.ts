@@ -11,7 +11,7 @@ import { type IpFamily, ipFamilyOf, sliceSuffix } from "@sagong/api/meta";
 import { TRIGGER_TIME } from "@sagong/api/types";
 import { hashText } from "@sagong/base";
 import { controllerRef } from "@sagong/client/controller";
-import { repackSubsets } from "../endpoint-slice/subsets.js";
+import { repackSubsets } from "../endpoint-slice/subsets.ts";
 
 export const MIRRORED_BY = "endpointslicemirroring-controller.k8s.io";
 /**

@@ -3,7 +3,7 @@ import type { Endpoints } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { EndpointSliceMirroringController } from "./reconciler.js";
+import { EndpointSliceMirroringController } from "./reconciler.ts";
 
 const KEY = { namespace: "default", name: "db" };
 const ENDPOINTS_OF_DB: Endpoints = {

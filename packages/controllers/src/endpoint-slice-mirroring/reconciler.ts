@@ -8,7 +8,7 @@ import {
   referenceTo,
   SliceControl,
 } from "@sagong/client/controller";
-import { MAX_PER_SUBSET, MIRRORED_BY, planMirror } from "./plan.js";
+import { MAX_PER_SUBSET, MIRRORED_BY, planMirror } from "./plan.ts";
 
 export class EndpointSliceMirroringController extends QueueController {
   readonly name: string = "endpointslicemirroring";

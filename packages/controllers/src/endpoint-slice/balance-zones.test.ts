@@ -1,6 +1,6 @@
 import type { Node } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { balanceZones } from "./balance-zones.js";
+import { balanceZones } from "./balance-zones.ts";
 
 function node(zone: string, cpu: string, labels = {}): Node {
   return {

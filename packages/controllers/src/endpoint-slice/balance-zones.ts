@@ -7,7 +7,7 @@ import type { Endpoint, EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { parseQuantity } from "@sagong/api/meta";
 import { isReady } from "@sagong/api/types";
 import { compareText } from "@sagong/base";
-import { zoneOf } from "./plan.js";
+import { zoneOf } from "./plan.ts";
 
 /** An endpoint may get this many times the average load. */
 const LOAD_MAX = 1.2;

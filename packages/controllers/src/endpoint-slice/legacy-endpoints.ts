@@ -4,8 +4,8 @@
  */
 import type { EndpointAddress, Endpoints, EndpointSubset, Service } from "@sagong/api/gen/core-v1";
 import type { Endpoint, EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { familiesOf } from "./families.js";
-import { repackSubsets, truncateSubsets } from "./subsets.js";
+import { familiesOf } from "./families.ts";
+import { repackSubsets, truncateSubsets } from "./subsets.ts";
 
 export const HEADLESS_LABEL = "service.kubernetes.io/headless";
 const MANAGED_BY_LABEL = "endpoints.kubernetes.io/managed-by";

@@ -4,8 +4,8 @@ import type { Container, Node, Pod, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
-import { planEndpoints } from "./legacy-endpoints.js";
-import { planEndpointSlices } from "./plan.js";
+import { planEndpoints } from "./legacy-endpoints.ts";
+import { planEndpointSlices } from "./plan.ts";
 
 function service(spec: Partial<NonNullable<Service["spec"]>> = {}): Stored<Service> {
   return asStored({

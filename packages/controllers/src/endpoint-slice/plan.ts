@@ -9,10 +9,10 @@ import { type IpFamily, ipFamilyOf, sliceSuffix } from "@sagong/api/meta";
 import { isReady, portsOf, withTriggerTime } from "@sagong/api/types";
 import { hashText } from "@sagong/base";
 import { controllerRef } from "@sagong/client/controller";
-import { familiesOf } from "./families.js";
-import { hintsOf } from "./hints.js";
-import { HEADLESS_LABEL } from "./legacy-endpoints.js";
-import { packPods } from "./slice-packing.js";
+import { familiesOf } from "./families.ts";
+import { hintsOf } from "./hints.ts";
+import { HEADLESS_LABEL } from "./legacy-endpoints.ts";
+import { packPods } from "./slice-packing.ts";
 
 export const MANAGED_BY = "endpointslice-controller.k8s.io";
 

@@ -4,8 +4,8 @@ import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { delay } from "@sagong/base";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.js";
-import { EndpointSliceController } from "./reconciler.js";
+import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.ts";
+import { EndpointSliceController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 let server: UnreliableClient;

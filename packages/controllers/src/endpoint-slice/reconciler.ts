@@ -30,10 +30,10 @@ import {
   referenceTo,
   SliceControl,
 } from "@sagong/client/controller";
-import { balanceZones, clientCpuOf, isBalancedByZone } from "./balance-zones.js";
-import { isManaged, OVER_CAPACITY, planEndpoints } from "./legacy-endpoints.js";
-import { MANAGED_BY, planEndpointSlices, zoneOf } from "./plan.js";
-import { BY_SELECTOR, servicesSelecting } from "./selecting-services.js";
+import { balanceZones, clientCpuOf, isBalancedByZone } from "./balance-zones.ts";
+import { isManaged, OVER_CAPACITY, planEndpoints } from "./legacy-endpoints.ts";
+import { MANAGED_BY, planEndpointSlices, zoneOf } from "./plan.ts";
+import { BY_SELECTOR, servicesSelecting } from "./selecting-services.ts";
 
 /**
  * Estimated time per endpoint, in microseconds: comparing it with the current state and writing it

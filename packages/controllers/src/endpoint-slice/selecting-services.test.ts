@@ -1,6 +1,6 @@
 import type { Service } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { BY_SELECTOR, servicesSelecting } from "./selecting-services.js";
+import { BY_SELECTOR, servicesSelecting } from "./selecting-services.ts";
 
 it("servicesSelecting() reads only the services that share a label with the pod", () => {
   const selectors = [

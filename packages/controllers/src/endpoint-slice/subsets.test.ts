@@ -1,6 +1,6 @@
 import type { EndpointAddress, EndpointSubset } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { repackSubsets, truncateSubsets } from "./subsets.js";
+import { repackSubsets, truncateSubsets } from "./subsets.ts";
 
 const addresses = (count: number, third = 0): EndpointAddress[] =>
   Array.from({ length: count }, (_, i) => ({ ip: `10.${third}.${i >> 8}.${i & 255}` }));

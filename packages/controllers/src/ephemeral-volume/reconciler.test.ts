@@ -1,7 +1,7 @@
 import { PERSISTENT_VOLUME_CLAIMS as CLAIMS, PODS } from "@sagong/api";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { EphemeralVolumeController } from "./reconciler.js";
+import { EphemeralVolumeController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 beforeEach(async () => {

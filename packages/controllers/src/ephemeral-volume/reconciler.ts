@@ -13,7 +13,7 @@ import {
   referenceTo,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
-import { planEphemeral } from "./plan.js";
+import { planEphemeral } from "./plan.ts";
 
 /** Pods, indexed by the claims that are created for them. */
 const BY_CLAIM: IndexDefinition<Pod> = {

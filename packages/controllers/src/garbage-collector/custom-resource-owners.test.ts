@@ -14,9 +14,9 @@ import { type Controller, ControllerContext, EventRecorder } from "@sagong/clien
 import { schemalessDefinition, serveCustomResources } from "@sagong/fixtures/custom-resources";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { NamespaceController } from "../namespace/reconciler.js";
-import { ResourceQuotaController } from "../resource-quota/reconciler.js";
-import { GarbageCollector } from "./reconciler.js";
+import { NamespaceController } from "../namespace/reconciler.ts";
+import { ResourceQuotaController } from "../resource-quota/reconciler.ts";
+import { GarbageCollector } from "./reconciler.ts";
 
 const clock = realClock();
 let cluster: MemoryCluster;

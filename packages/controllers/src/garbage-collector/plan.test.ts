@@ -1,6 +1,6 @@
 import type { KubeObject } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { FOREGROUND, ORPHAN, type OwnerState, planCollection } from "./plan.js";
+import { FOREGROUND, ORPHAN, type OwnerState, planCollection } from "./plan.ts";
 
 function object(
   owners: readonly OwnerState[],

@@ -6,7 +6,7 @@ import { WorkQueue } from "@sagong/client/controller";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { settle } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { GarbageCollector } from "./reconciler.js";
+import { GarbageCollector } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 /** Called before each write of the garbage collector, with the unwrapped client. */

@@ -16,7 +16,7 @@ import {
   type ResourcesChange,
   ServedResources,
 } from "@sagong/client/controller";
-import { type GraphNode, OwnerGraph } from "./owner-graph.js";
+import { type GraphNode, OwnerGraph } from "./owner-graph.ts";
 import {
   blocksOwnerDeletion,
   FOREGROUND,
@@ -24,7 +24,7 @@ import {
   ORPHAN,
   type OwnerState,
   planCollection,
-} from "./plan.js";
+} from "./plan.ts";
 
 /** Number of parallel workers: default of kube-controller-manager's --concurrent-gc-syncs. */
 const WORKERS = 20;

@@ -3,7 +3,7 @@ import type {
   HPAScalingPolicy,
 } from "@sagong/api/gen/autoscaling-v2";
 import { describe, expect, it } from "vitest";
-import { limitReplicas, type ScalingHistory } from "./behavior.js";
+import { limitReplicas, type ScalingHistory } from "./behavior.ts";
 
 const NOW = Date.parse("2026-01-01T01:00:00Z");
 type Past = readonly (readonly [secondsAgo: number, replicas: number])[];

@@ -4,7 +4,7 @@
  * of recommendations and changes is passed in and returned.
  */
 import type { HPAScalingRules, HorizontalPodAutoscalerSpec } from "@sagong/api/gen/autoscaling-v2";
-import type { ConditionUpdate } from "./conditions.js";
+import type { ConditionUpdate } from "./conditions.ts";
 
 interface Recommendation {
   readonly replicas: number;

@@ -4,7 +4,7 @@
  */
 import type { MetricSpec } from "@sagong/api/gen/autoscaling-v2";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
-import type { MetricFailure } from "./metric-proposals.js";
+import type { MetricFailure } from "./metric-proposals.ts";
 
 export function externalMetricFailure(
   { type, pods, object, external }: MetricSpec,

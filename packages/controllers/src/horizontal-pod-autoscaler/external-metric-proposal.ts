@@ -2,11 +2,11 @@
 import type { MetricSpec, MetricTarget, MetricValueStatus } from "@sagong/api/gen/autoscaling-v2";
 import { canonicalQuantity, toMilliUnits } from "@sagong/api/meta";
 import { isReady } from "@sagong/api/types";
-import { externalMetricFailure } from "./external-metric-failure.js";
-import type { ExternalReading } from "./external-metrics.js";
-import type { MetricFailure, MetricsObservation, Proposal } from "./metric-proposals.js";
-import type { Failure } from "./pod-groups.js";
-import { replicasByUsage, type Tolerance } from "./replica-calculator.js";
+import { externalMetricFailure } from "./external-metric-failure.ts";
+import type { ExternalReading } from "./external-metrics.ts";
+import type { MetricFailure, MetricsObservation, Proposal } from "./metric-proposals.ts";
+import type { Failure } from "./pod-groups.ts";
+import { replicasByUsage, type Tolerance } from "./replica-calculator.ts";
 
 interface MetricProposal {
   readonly replicas: number;

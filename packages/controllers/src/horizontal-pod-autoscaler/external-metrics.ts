@@ -8,7 +8,7 @@ import { toMilliUnits } from "@sagong/api/meta";
 import { selectorText } from "@sagong/api/selectors";
 import { errorText } from "@sagong/base";
 import type { ListOptions, ObjectClient } from "@sagong/client";
-import type { Failure } from "./pod-groups.js";
+import type { Failure } from "./pod-groups.ts";
 
 /**
  * Result of a query, with values in thousandths. Object and external metrics have one value, or

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { initialHistory } from "./behavior.js";
-import { idleAtMs, type IdleWorkload, planByTraffic, stopsWhenIdle } from "./idle-plan.js";
+import { initialHistory } from "./behavior.ts";
+import { idleAtMs, type IdleWorkload, planByTraffic, stopsWhenIdle } from "./idle-plan.ts";
 
 const NOW = 1_000_000;
 const RUNNING: IdleWorkload = {

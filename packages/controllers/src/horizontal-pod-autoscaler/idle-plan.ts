@@ -3,9 +3,9 @@
  * again. With an Object or External metric, the metrics decide instead, as in Kubernetes. Pure.
  */
 import type { HorizontalPodAutoscalerSpec } from "@sagong/api/gen/autoscaling-v2";
-import type { ScalingHistory } from "./behavior.js";
-import type { ConditionUpdate } from "./conditions.js";
-import type { ScalingPlan } from "./plan.js";
+import type { ScalingHistory } from "./behavior.ts";
+import type { ConditionUpdate } from "./conditions.ts";
+import type { ScalingPlan } from "./plan.ts";
 
 export interface ServiceTraffic {
   /**

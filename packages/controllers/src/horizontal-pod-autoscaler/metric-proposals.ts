@@ -12,10 +12,10 @@ import type {
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodMetrics } from "@sagong/api/kinds";
 import { canonicalQuantity, toMilliUnits } from "@sagong/api/meta";
-import { externalMetricProposal } from "./external-metric-proposal.js";
-import type { ExternalReading } from "./external-metrics.js";
-import type { Failure } from "./pod-groups.js";
-import { replicasByUsage, toleranceOf, type UsageTarget } from "./replica-calculator.js";
+import { externalMetricProposal } from "./external-metric-proposal.ts";
+import type { ExternalReading } from "./external-metrics.ts";
+import type { Failure } from "./pod-groups.ts";
+import { replicasByUsage, toleranceOf, type UsageTarget } from "./replica-calculator.ts";
 
 export interface MetricsObservation {
   readonly spec: HorizontalPodAutoscalerSpec;

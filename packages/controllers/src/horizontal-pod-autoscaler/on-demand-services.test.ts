@@ -9,7 +9,7 @@ import { IDLE_TIMEOUT, ON_DEMAND, SERVICE_IN_USE } from "@sagong/api/extensions"
 import type { HorizontalPodAutoscalerSpec } from "@sagong/api/gen/autoscaling-v2";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { HorizontalPodAutoscalerController } from "./reconciler.js";
+import { HorizontalPodAutoscalerController } from "./reconciler.ts";
 
 const KEY = { namespace: "default", name: "web" };
 const LABELS = { app: "web" };

@@ -18,7 +18,7 @@ import type { Event, Service } from "@sagong/api/gen/core-v1";
 import { matchesLabels } from "@sagong/api/selectors";
 import { BY_NAMESPACE, type ControllerContext } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
-import type { ServiceTraffic } from "./idle-plan.js";
+import type { ServiceTraffic } from "./idle-plan.ts";
 
 export class OnDemandServices {
   readonly #context: ControllerContext;

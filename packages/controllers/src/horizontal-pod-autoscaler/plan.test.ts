@@ -1,9 +1,9 @@
 import type { MetricSpec, MetricTarget } from "@sagong/api/gen/autoscaling-v2";
 import { describe, expect, it } from "vitest";
-import { initialHistory } from "./behavior.js";
-import { proposalOf } from "./metric-proposals.js";
-import type { ExternalReading } from "./external-metrics.js";
-import { planByBounds, planByMetrics } from "./plan.js";
+import { initialHistory } from "./behavior.ts";
+import { proposalOf } from "./metric-proposals.ts";
+import type { ExternalReading } from "./external-metrics.ts";
+import { planByBounds, planByMetrics } from "./plan.ts";
 
 const NOW = Date.parse("2026-01-01T01:00:00Z");
 const scaleTargetRef = { kind: "Deployment", name: "web" };

@@ -3,14 +3,14 @@
  * (pkg/controller/podautoscaler/horizontal.go). Pure.
  */
 import type { HorizontalPodAutoscalerSpec, MetricStatus } from "@sagong/api/gen/autoscaling-v2";
-import { limitReplicas, type ScalingHistory, withRecommendation } from "./behavior.js";
-import type { ConditionUpdate } from "./conditions.js";
+import { limitReplicas, type ScalingHistory, withRecommendation } from "./behavior.ts";
+import type { ConditionUpdate } from "./conditions.ts";
 import {
   type MetricFailure,
   type MetricsObservation,
   type Proposal,
   proposalOf,
-} from "./metric-proposals.js";
+} from "./metric-proposals.ts";
 
 export interface ScalingPlan {
   /**

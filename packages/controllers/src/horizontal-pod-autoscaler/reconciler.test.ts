@@ -3,10 +3,10 @@ import type { HorizontalPodAutoscalerStatus } from "@sagong/api/gen/autoscaling-
 import type { ObjectClient } from "@sagong/client";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
-import { DeploymentController } from "../deployment/reconciler.js";
-import { ReplicaSetController } from "../replica-set/reconciler.js";
-import { createUnreliableClient } from "../testing/unreliable-client.js";
-import { HorizontalPodAutoscalerController } from "./reconciler.js";
+import { DeploymentController } from "../deployment/reconciler.ts";
+import { ReplicaSetController } from "../replica-set/reconciler.ts";
+import { createUnreliableClient } from "../testing/unreliable-client.ts";
+import { HorizontalPodAutoscalerController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 afterEach(() => cluster.close());

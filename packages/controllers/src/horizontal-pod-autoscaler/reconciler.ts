@@ -29,19 +29,19 @@ import {
   selectPods,
   writeStatus,
 } from "@sagong/client/controller";
-import { initialHistory, type ScalingHistory, withChange } from "./behavior.js";
+import { initialHistory, type ScalingHistory, withChange } from "./behavior.ts";
 import {
   type ConditionUpdate,
   hasScaledToZero,
   mergeConditions,
   scaledToZeroCondition,
-} from "./conditions.js";
-import { ExternalMetrics } from "./external-metrics.js";
-import { idleAtMs, planByTraffic, stopsWhenIdle } from "./idle-plan.js";
-import { OnDemandServices } from "./on-demand-services.js";
-import { planForSharedTarget, planByBounds, planByMetrics, type ScalingPlan } from "./plan.js";
-import type { Failure } from "./pod-groups.js";
-import { findTarget, podLabels, type ScaleTarget, setScale } from "./scale-target.js";
+} from "./conditions.ts";
+import { ExternalMetrics } from "./external-metrics.ts";
+import { idleAtMs, planByTraffic, stopsWhenIdle } from "./idle-plan.ts";
+import { OnDemandServices } from "./on-demand-services.ts";
+import { planForSharedTarget, planByBounds, planByMetrics, type ScalingPlan } from "./plan.ts";
+import type { Failure } from "./pod-groups.ts";
+import { findTarget, podLabels, type ScaleTarget, setScale } from "./scale-target.ts";
 
 /** Default of --horizontal-pod-autoscaler-sync-period. */
 const PERIOD_MS = 15_000;

@@ -1,7 +1,7 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodMetrics } from "@sagong/api/kinds";
 import { describe, expect, it } from "vitest";
-import { replicasByUsage, type UsageInput } from "./replica-calculator.js";
+import { replicasByUsage, type UsageInput } from "./replica-calculator.ts";
 
 const NOW = Date.parse("2026-01-01T01:00:00Z");
 const before = (seconds: number) => new Date(NOW - seconds * 1_000).toISOString();

@@ -6,7 +6,7 @@
 import type { HorizontalPodAutoscalerSpec } from "@sagong/api/gen/autoscaling-v2";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { toMilliUnits } from "@sagong/api/meta";
-import { type Failure, groupPods, type MeasuredPods } from "./pod-groups.js";
+import { type Failure, groupPods, type MeasuredPods } from "./pod-groups.ts";
 
 /** Target usage. Amounts are in thousandths of a unit (CPU or byte). */
 export type UsageTarget =

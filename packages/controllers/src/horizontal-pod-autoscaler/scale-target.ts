@@ -14,7 +14,7 @@ import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { errorText } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import type { Failure } from "./pod-groups.js";
+import type { Failure } from "./pod-groups.ts";
 
 export interface ScaleTarget {
   readonly resource: Resource;

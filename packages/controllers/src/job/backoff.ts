@@ -1,7 +1,7 @@
 /** Calculates how long a job waits before it replaces a failed pod. Pure. */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { backoffMs, type BackoffPolicy } from "@sagong/base";
-import { endedAtMs } from "./job-pod.js";
+import { endedAtMs } from "./job-pod.ts";
 
 /** Consecutive failures since the last pod that succeeded. */
 export interface Failures {

@@ -1,7 +1,7 @@
 /** A job's conditions, and the times in its status that depend on them. Pure. */
 import type { Job, JobCondition, JobStatus } from "@sagong/api/gen/batch-v1";
 import { timeText } from "@sagong/api/meta";
-import { DECIDED, FINISHED, type Outcome } from "./outcome.js";
+import { DECIDED, FINISHED, type Outcome } from "./outcome.ts";
 
 const SUSPENDED = "Suspended";
 

@@ -6,7 +6,7 @@ import {
   indexesText,
   parseIndexes,
   union,
-} from "./indexes.js";
+} from "./indexes.ts";
 
 describe("indexesText()", () => {
   it.each([

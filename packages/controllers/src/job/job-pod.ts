@@ -1,7 +1,7 @@
 /** Information that a job reads from one of its pods. Pure. */
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { type Indexes, indexesOf } from "./indexes.js";
+import { type Indexes, indexesOf } from "./indexes.ts";
 
 /** Finalizer that keeps a deleted pod until its job has counted it. */
 export const TRACKING = "batch.kubernetes.io/job-tracking";

@@ -4,10 +4,10 @@ import type { Job, JobSpec } from "@sagong/api/gen/batch-v1";
 import type { Container, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { isActive, isTerminating } from "@sagong/api/types";
 import type { DesiredPod } from "@sagong/client/controller";
-import { sortForDeletion } from "../replica-set/deletion-order.js";
-import { type Failures, retryAtMs } from "./backoff.js";
-import { countsAsFailure } from "./failure-policy.js";
-import { firstFreeIndexes, hasIndex, type Indexes, union } from "./indexes.js";
+import { sortForDeletion } from "../replica-set/deletion-order.ts";
+import { type Failures, retryAtMs } from "./backoff.ts";
+import { countsAsFailure } from "./failure-policy.ts";
+import { firstFreeIndexes, hasIndex, type Indexes, union } from "./indexes.ts";
 import {
   COMPLETION_INDEX,
   countAnnotation,
@@ -20,8 +20,8 @@ import {
   indexOf,
   isIndexed,
   TRACKING,
-} from "./job-pod.js";
-import type { PodCounts } from "./pod-counts.js";
+} from "./job-pod.ts";
+import type { PodCounts } from "./pod-counts.ts";
 
 export interface PodChanges {
   readonly create: readonly DesiredPod[];

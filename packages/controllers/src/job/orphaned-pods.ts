@@ -13,8 +13,8 @@ import {
   selects,
   type WorkQueue,
 } from "@sagong/client/controller";
-import { isTracked } from "./job-pod.js";
-import { removeTrackingFinalizer } from "./release-pod.js";
+import { isTracked } from "./job-pod.ts";
+import { removeTrackingFinalizer } from "./release-pod.ts";
 
 export class OrphanedPods {
   readonly #context: ControllerContext;

@@ -1,11 +1,11 @@
 /** Decides whether a job has succeeded or failed, and why. Pure. */
 import type { Job, JobSpec } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { isBackoffLimitExceeded } from "./backoff-limit.js";
-import { matchPodFailurePolicy } from "./failure-policy.js";
-import { countCommon, countOf, parseIndexes } from "./indexes.js";
-import { hasFailed } from "./job-pod.js";
-import type { PodCounts } from "./pod-counts.js";
+import { isBackoffLimitExceeded } from "./backoff-limit.ts";
+import { matchPodFailurePolicy } from "./failure-policy.ts";
+import { countCommon, countOf, parseIndexes } from "./indexes.ts";
+import { hasFailed } from "./job-pod.ts";
+import type { PodCounts } from "./pod-counts.ts";
 
 export interface Outcome {
   readonly isSuccess: boolean;

@@ -4,8 +4,8 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
-import { COMPLETION_INDEX, INDEX_FAILURES, TRACKING } from "./job-pod.js";
-import { planJob } from "./plan.js";
+import { COMPLETION_INDEX, INDEX_FAILURES, TRACKING } from "./job-pod.ts";
+import { planJob } from "./plan.ts";
 
 const NOW = Date.parse("2026-01-01T01:00:00Z");
 const HOUR_AGO = timeText(NOW - 3_600_000);

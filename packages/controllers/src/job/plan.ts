@@ -12,14 +12,14 @@ import type { Job, JobStatus } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, isActive, isReady, isTerminating } from "@sagong/api/types";
 import type { DesiredPod } from "@sagong/client/controller";
-import { type Failures, failuresAfter } from "./backoff.js";
-import { conditionsOf, timesOf } from "./conditions.js";
-import { countsAsFailure } from "./failure-policy.js";
-import { indexesText } from "./indexes.js";
-import { hasFailed, hasSucceeded, isIndexed, isTracked, hasValidIndex } from "./job-pod.js";
-import { lastFailures, type PodChanges, managePods } from "./manage-pods.js";
-import { COMPLETED, deadlineMs, type Outcome, outcomeOf } from "./outcome.js";
-import { type PodCounts, countPods } from "./pod-counts.js";
+import { type Failures, failuresAfter } from "./backoff.ts";
+import { conditionsOf, timesOf } from "./conditions.ts";
+import { countsAsFailure } from "./failure-policy.ts";
+import { indexesText } from "./indexes.ts";
+import { hasFailed, hasSucceeded, isIndexed, isTracked, hasValidIndex } from "./job-pod.ts";
+import { lastFailures, type PodChanges, managePods } from "./manage-pods.ts";
+import { COMPLETED, deadlineMs, type Outcome, outcomeOf } from "./outcome.ts";
+import { type PodCounts, countPods } from "./pod-counts.ts";
 
 export interface JobObservation {
   readonly job: Job;

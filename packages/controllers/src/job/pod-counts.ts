@@ -13,8 +13,8 @@
 import type { Stored } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { countsAsFailure, matchPodFailurePolicy } from "./failure-policy.js";
-import { countOf, type Indexes, parseIndexes, union } from "./indexes.js";
+import { countsAsFailure, matchPodFailurePolicy } from "./failure-policy.ts";
+import { countOf, type Indexes, parseIndexes, union } from "./indexes.ts";
 import {
   countAnnotation,
   hasFailed,
@@ -24,7 +24,7 @@ import {
   isIndexed,
   isTracked,
   hasValidIndex,
-} from "./job-pod.js";
+} from "./job-pod.ts";
 
 export interface PodCounts {
   /** Pods with the job finalizer. */

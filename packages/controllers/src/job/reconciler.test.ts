@@ -4,9 +4,9 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
-import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.js";
-import { TRACKING } from "./job-pod.js";
-import { JobController } from "./reconciler.js";
+import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.ts";
+import { TRACKING } from "./job-pod.ts";
+import { JobController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 afterEach(() => cluster.close());

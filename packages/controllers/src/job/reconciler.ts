@@ -11,12 +11,12 @@ import {
   referenceTo,
   writeStatus,
 } from "@sagong/client/controller";
-import type { Failures } from "./backoff.js";
-import { finishedConditionOf, isFinished, suspensionOf } from "./conditions.js";
-import { isTracked, TRACKING } from "./job-pod.js";
-import { OrphanedPods } from "./orphaned-pods.js";
-import { type JobPlan, planJob } from "./plan.js";
-import { removeTrackingFinalizer } from "./release-pod.js";
+import type { Failures } from "./backoff.ts";
+import { finishedConditionOf, isFinished, suspensionOf } from "./conditions.ts";
+import { isTracked, TRACKING } from "./job-pod.ts";
+import { OrphanedPods } from "./orphaned-pods.ts";
+import { type JobPlan, planJob } from "./plan.ts";
+import { removeTrackingFinalizer } from "./release-pod.ts";
 
 export class JobController extends QueueController {
   readonly name: string = "job";

@@ -2,7 +2,7 @@
 import { ifFound, isApiError, keyOf, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
-import { TRACKING } from "./job-pod.js";
+import { TRACKING } from "./job-pod.ts";
 
 export async function removeTrackingFinalizer(client: ObjectClient, pod: Pod): Promise<void> {
   const { uid } = pod.metadata;

@@ -2,8 +2,8 @@ import { SERVICES } from "@sagong/api";
 import type { Service, ServiceSpec } from "@sagong/api/gen/core-v1";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { AddressPool } from "./address-pool.js";
-import { LoadBalancerController } from "./reconciler.js";
+import { AddressPool } from "./address-pool.ts";
+import { LoadBalancerController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 beforeEach(async () => {

@@ -16,7 +16,7 @@ import {
   QueueController,
   writeStatus,
 } from "@sagong/client/controller";
-import { AddressPool } from "./address-pool.js";
+import { AddressPool } from "./address-pool.ts";
 
 /** Time until the next attempt if no address was available. */
 const RETRY_MS = 10_000;

@@ -3,7 +3,7 @@ import type { Namespace, Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { NamespaceController } from "./reconciler.js";
+import { NamespaceController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 let failing: string | undefined;

@@ -17,7 +17,7 @@ import { equalTrees } from "@sagong/api/codec";
 import type { Namespace, NamespaceCondition } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import { type ControllerContext, QueueController } from "@sagong/client/controller";
-import { type ContentDeletionResult, contentConditions, discoveryFailure } from "./conditions.js";
+import { type ContentDeletionResult, contentConditions, discoveryFailure } from "./conditions.ts";
 
 /**
  * Time until the next check while content is still terminating, for example pods in their grace

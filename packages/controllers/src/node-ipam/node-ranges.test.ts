@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { NODE_MASK_SIZES, NodeRanges } from "./node-ranges.js";
+import { NODE_MASK_SIZES, NodeRanges } from "./node-ranges.ts";
 
 const ranges = (clusterCidrs: readonly string[], serviceCidrs?: readonly string[]): NodeRanges =>
   new NodeRanges({ clusterCidrs, maskSizes: NODE_MASK_SIZES, serviceCidrs });

@@ -1,8 +1,8 @@
 import { NODES } from "@sagong/api";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { NODE_MASK_SIZES } from "./node-ranges.js";
-import { NodeIpamController } from "./reconciler.js";
+import { NODE_MASK_SIZES } from "./node-ranges.ts";
+import { NodeIpamController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 beforeEach(async () => {

@@ -11,7 +11,7 @@ import type {
   EventRecorder,
   WorkQueue,
 } from "@sagong/client/controller";
-import { NodeRanges, type NodeRangeSettings } from "./node-ranges.js";
+import { NodeRanges, type NodeRangeSettings } from "./node-ranges.ts";
 
 /** Time until the next attempt if no range was available. */
 const RETRY_MS = 10_000;

@@ -3,7 +3,7 @@ import {
   EVICTION_RATE_DEFAULTS,
   EvictionRateLimiter,
   type NodeHealth,
-} from "./eviction-rate-limiter.js";
+} from "./eviction-rate-limiter.ts";
 
 const LOOK_MS = 5_000;
 

@@ -3,7 +3,7 @@ import type { Lease } from "@sagong/api/gen/coordination-v1";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
-import { NodeHeartbeats } from "./node-heartbeats.js";
+import { NodeHeartbeats } from "./node-heartbeats.ts";
 
 const node: Stored<Node> = asStored({ metadata: { name: "n", uid: "u" } });
 const leaseRenewedAt = (renewTime: string): Lease => ({

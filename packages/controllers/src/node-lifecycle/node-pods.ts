@@ -8,7 +8,7 @@ import type { Node, Pod, PodCondition, Taint } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { isReady } from "@sagong/api/types";
 import { type ControllerContext, type EventRecorder, referenceTo } from "@sagong/client/controller";
-import { evictionMs } from "./plan.js";
+import { evictionMs } from "./plan.ts";
 
 export class NodePods {
   readonly #context: ControllerContext;

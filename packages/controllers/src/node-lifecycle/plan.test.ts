@@ -1,6 +1,6 @@
 import type { Node, Pod, Taint, Toleration } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { evictionMs, planNode } from "./plan.js";
+import { evictionMs, planNode } from "./plan.ts";
 
 const NOW = Date.parse("2026-01-01T01:00:00Z");
 const BEFORE = "2026-01-01T00:00:00Z";

@@ -4,7 +4,7 @@ import { isReady } from "@sagong/api/types";
 import { type Controller, WorkQueue } from "@sagong/client/controller";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { NodeLifecycleController } from "./reconciler.js";
+import { NodeLifecycleController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 /** Running controllers, so that a test can stop one and start another. */

@@ -21,12 +21,12 @@ import {
   EvictionRateLimiter,
   type EvictionRates,
   type NodeHealth,
-} from "./eviction-rate-limiter.js";
-import { NodeHeartbeats } from "./node-heartbeats.js";
-import { NodePods } from "./node-pods.js";
-import { isReadyNode, type NodePlan, planNode } from "./plan.js";
-import { ShortTimeouts, type TimedNode } from "./short-timeouts.js";
-import { type ObservedNode, registerZoneMetrics } from "./zone-metrics.js";
+} from "./eviction-rate-limiter.ts";
+import { NodeHeartbeats } from "./node-heartbeats.ts";
+import { NodePods } from "./node-pods.ts";
+import { isReadyNode, type NodePlan, planNode } from "./plan.ts";
+import { ShortTimeouts, type TimedNode } from "./short-timeouts.ts";
+import { type ObservedNode, registerZoneMetrics } from "./zone-metrics.ts";
 
 export interface NodeLifecycleOptions {
   /** Whether the nodes that exist at the start have had their event `RegisteredNode`. Default: false. */

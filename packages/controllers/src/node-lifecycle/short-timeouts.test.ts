@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ShortTimeouts } from "./short-timeouts.js";
+import { ShortTimeouts } from "./short-timeouts.ts";
 
 const timeoutMs = 10_000;
 

@@ -1,7 +1,7 @@
 import type { Node } from "@sagong/api/gen/core-v1";
 import { MetricsRegistry } from "@sagong/base";
 import { expect, it } from "vitest";
-import { registerZoneMetrics } from "./zone-metrics.js";
+import { registerZoneMetrics } from "./zone-metrics.ts";
 
 function nodeIn(zone?: string): Node {
   const labels = zone === undefined ? {} : { "topology.kubernetes.io/zone": zone };

@@ -13,7 +13,7 @@ import {
   PROVISIONED_BY,
   withoutResizeStatus,
 } from "@sagong/api/types";
-import type { ClaimEvent } from "./plan.js";
+import type { ClaimEvent } from "./plan.ts";
 
 export type ExpansionPlan =
   | { readonly kind: "nothing" }

@@ -2,7 +2,7 @@ import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/co
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
 import { findVolume } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
-import { boundStatus, type ClaimObservation, planClaim, planVolume } from "./plan.js";
+import { boundStatus, type ClaimObservation, planClaim, planVolume } from "./plan.ts";
 
 type ClaimSpec = PersistentVolumeClaim["spec"];
 type VolumeSpec = PersistentVolume["spec"];

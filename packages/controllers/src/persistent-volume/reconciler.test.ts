@@ -9,7 +9,7 @@ import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/co
 import { localVolume } from "@sagong/api/types";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { PersistentVolumeController } from "./reconciler.js";
+import { PersistentVolumeController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 beforeEach(async () => {

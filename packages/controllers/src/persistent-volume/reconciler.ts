@@ -43,9 +43,9 @@ import {
   planClaim,
   planVolume,
   withUnusedCondition,
-} from "./plan.js";
-import { planBackupAnnotations } from "./plan-backups.js";
-import { EXPANDED, planExpansion } from "./plan-expansion.js";
+} from "./plan.ts";
+import { planBackupAnnotations } from "./plan-backups.ts";
+import { EXPANDED, planExpansion } from "./plan-expansion.ts";
 
 const UNBOUND: IndexDefinition<PersistentVolumeClaim> = {
   keysOf: ({ status }) => (status?.phase === "Bound" ? [] : [""]),

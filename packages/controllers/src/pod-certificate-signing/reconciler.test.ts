@@ -11,7 +11,7 @@ import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/
 import { GO_AUTHORITY, POD_REQUEST } from "@sagong/fixtures/pod-certificates";
 import { testAuthority } from "@sagong/rpc/testing";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { podCertificateControllers } from "../all-controllers.js";
+import { podCertificateControllers } from "../all-controllers.ts";
 
 const source = testAuthority().issue({ commonName: "cluster" });
 const KEY = { namespace: "default", name: "web" };

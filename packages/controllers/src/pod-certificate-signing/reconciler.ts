@@ -13,7 +13,7 @@ import { POD_CERTIFICATE_SECONDS } from "@sagong/api/types";
 import { type ControllerContext, QueueController, writeStatus } from "@sagong/client/controller";
 import { readCertificateRequest } from "@sagong/client/pki";
 import { type Issuer, writeCertificate } from "@sagong/rpc/x509";
-import { planIdentity, type PodIdentity } from "./plan.js";
+import { planIdentity, type PodIdentity } from "./plan.ts";
 
 /** Allows for peers whose clocks are behind. The API server refuses five minutes. */
 const BACKDATE_MS = 120_000;

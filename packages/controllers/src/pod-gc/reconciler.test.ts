@@ -2,7 +2,7 @@ import { keyOf, NODES, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { PodGarbageCollector } from "./reconciler.js";
+import { PodGarbageCollector } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 beforeEach(async () => {

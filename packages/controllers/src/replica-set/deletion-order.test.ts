@@ -2,7 +2,7 @@ import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
-import { sortForDeletion } from "./deletion-order.js";
+import { sortForDeletion } from "./deletion-order.ts";
 
 const NOW = Date.parse("2026-01-02T00:00:00Z");
 const HOUR = 3_600_000;

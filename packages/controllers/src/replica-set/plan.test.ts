@@ -3,7 +3,7 @@ import type { ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
-import { planReplicaSet, withFailure } from "./plan.js";
+import { planReplicaSet, withFailure } from "./plan.ts";
 
 const NOW = Date.parse("2026-01-01T01:00:00Z");
 

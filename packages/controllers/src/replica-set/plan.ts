@@ -10,7 +10,7 @@ import {
   isReady,
   nextAvailableAtMs,
 } from "@sagong/api/types";
-import { sortForDeletion } from "./deletion-order.js";
+import { sortForDeletion } from "./deletion-order.ts";
 
 /** Common fields of replica sets and replication controllers. Only their selectors differ. */
 export interface ReplicatedWorkload extends KubeObject {

@@ -4,8 +4,8 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
-import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.js";
-import { ReplicaSetController } from "./reconciler.js";
+import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.ts";
+import { ReplicaSetController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 afterEach(() => cluster.close());

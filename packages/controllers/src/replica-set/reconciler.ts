@@ -27,7 +27,7 @@ import {
   type ReplicaSetPlan,
   type ReplicatedWorkload,
   withFailure,
-} from "./plan.js";
+} from "./plan.ts";
 
 export interface ReplicatedKind<O extends ReplicatedWorkload> extends PodOwnerKind<O> {
   readonly queue: string;

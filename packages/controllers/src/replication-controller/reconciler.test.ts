@@ -1,7 +1,7 @@
 import { keyOf, PODS, REPLICATION_CONTROLLERS } from "@sagong/api";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, expect, it } from "vitest";
-import { ReplicationManager } from "./reconciler.js";
+import { ReplicationManager } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 afterEach(() => cluster.close());

@@ -2,7 +2,7 @@
 import { REPLICATION_CONTROLLERS } from "@sagong/api";
 import type { ReplicationController } from "@sagong/api/gen/core-v1";
 import type { ControllerContext, EventRecorder } from "@sagong/client/controller";
-import { ReplicatedController, type ReplicatedKind } from "../replica-set/reconciler.js";
+import { ReplicatedController, type ReplicatedKind } from "../replica-set/reconciler.ts";
 
 const KIND: ReplicatedKind<ReplicationController> = {
   queue: "replicationmanager",

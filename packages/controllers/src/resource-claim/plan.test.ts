@@ -4,7 +4,7 @@ import type { ResourceClaim } from "@sagong/api/gen/resource-v1";
 import { asStored } from "@sagong/api/testing";
 import { CLAIM_FINALIZER } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
-import { claimFromTemplate, findMissingClaims, planClaim, POD_CLAIM_NAME } from "./plan.js";
+import { claimFromTemplate, findMissingClaims, planClaim, POD_CLAIM_NAME } from "./plan.ts";
 
 const pod = (parts: Partial<Pod> = {}): Stored<Pod> =>
   asStored({

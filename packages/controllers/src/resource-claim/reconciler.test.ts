@@ -4,7 +4,7 @@ import type { ResourceClaim } from "@sagong/api/gen/resource-v1";
 import { CLAIM_FINALIZER, consumerOf } from "@sagong/api/types";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { ResourceClaimController } from "./reconciler.js";
+import { ResourceClaimController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 beforeEach(async () => {

@@ -34,7 +34,7 @@ import {
   findMissingClaims,
   planClaim,
   reserveForPod,
-} from "./plan.js";
+} from "./plan.ts";
 
 const BY_OWNER: IndexDefinition<ResourceClaim> = {
   keysOf: (claim) => [controllerOf(claim)?.uid ?? ""],

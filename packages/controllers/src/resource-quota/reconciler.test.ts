@@ -2,7 +2,7 @@ import { ApiError, CONFIG_MAPS, PODS, RESOURCE_QUOTAS } from "@sagong/api";
 import type { Pod, ResourceQuota, ResourceQuotaSpec } from "@sagong/api/gen/core-v1";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { ResourceQuotaController } from "./reconciler.js";
+import { ResourceQuotaController } from "./reconciler.ts";
 
 const KEY = { namespace: "default", name: "team" };
 

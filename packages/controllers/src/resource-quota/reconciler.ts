@@ -26,7 +26,7 @@ import {
   writeStatus,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
-import { type CountedObjects, planQuota } from "./plan.js";
+import { type CountedObjects, planQuota } from "./plan.ts";
 
 /** Default of kube-controller-manager's --resource-quota-sync-period. */
 const RESYNC_MS = 300_000;

@@ -1,7 +1,7 @@
 import { CONFIG_MAPS, NAMESPACES } from "@sagong/api";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { RootCaPublisher } from "./reconciler.js";
+import { RootCaPublisher } from "./reconciler.ts";
 
 const ROOT_CA = "-----BEGIN CERTIFICATE-----\n";
 let rootCa = ROOT_CA;

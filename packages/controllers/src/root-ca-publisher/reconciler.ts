@@ -11,7 +11,7 @@ import {
 } from "@sagong/api";
 import type { Controller, ControllerContext, WorkQueue } from "@sagong/client/controller";
 import { renewCertificates } from "@sagong/client/pki";
-import { planRootCa } from "./plan.js";
+import { planRootCa } from "./plan.ts";
 
 export class RootCaPublisher implements Controller {
   readonly name: string = "root-ca-certificate-publisher";

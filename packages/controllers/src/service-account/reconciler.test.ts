@@ -1,7 +1,7 @@
 import { NAMESPACES, SERVICE_ACCOUNTS } from "@sagong/api";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { ServiceAccountController } from "./reconciler.js";
+import { ServiceAccountController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 beforeEach(async () => {

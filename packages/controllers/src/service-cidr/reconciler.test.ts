@@ -2,7 +2,7 @@ import { SERVICES } from "@sagong/api";
 import { SERVICE_CIDRS } from "@sagong/api/kinds";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { ServiceCidrController } from "./reconciler.js";
+import { ServiceCidrController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 const WEB = { namespace: "default", name: "web" };

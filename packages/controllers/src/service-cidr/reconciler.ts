@@ -6,7 +6,7 @@ import { isApiError, keyOf, SERVICES, type Stored } from "@sagong/api";
 import type { ServiceCIDR } from "@sagong/api/gen/networking-v1";
 import { DEFAULT_SERVICE_CIDR, SERVICE_CIDRS } from "@sagong/api/kinds";
 import { type ControllerContext, QueueController, writeStatus } from "@sagong/client/controller";
-import { planServiceCidr, type ReadyCondition, type ServiceCidrStep } from "./plan.js";
+import { planServiceCidr, type ReadyCondition, type ServiceCidrStep } from "./plan.ts";
 
 export class ServiceCidrController extends QueueController {
   readonly name: string = "service-cidr-controller";

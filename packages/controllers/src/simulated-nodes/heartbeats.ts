@@ -5,7 +5,7 @@ import { microTimeText } from "@sagong/api/meta";
 import type { Timer } from "@sagong/base";
 import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
 import type { IndexDefinition, Informer } from "@sagong/client/informer";
-import { healthyConditions, isMarkedSilent, nodeNumberOf } from "./node-object.js";
+import { healthyConditions, isMarkedSilent, nodeNumberOf } from "./node-object.ts";
 
 const TICK_MS = 1_000;
 const TICKS_PER_RENEWAL = 10;

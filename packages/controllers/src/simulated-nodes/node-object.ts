@@ -2,7 +2,7 @@
 import { SIMULATED } from "@sagong/api/extensions";
 import type { Node, NodeCondition, Taint } from "@sagong/api/gen/core-v1";
 import { KUBERNETES_VERSION, limitJsonDepth } from "@sagong/base";
-import { nodeAddressOf, podRangeOf } from "./addresses.js";
+import { nodeAddressOf, podRangeOf } from "./addresses.ts";
 
 /** The number of simulated nodes, and what each of them looks like. */
 export interface SimulatedNodeSettings {

@@ -10,8 +10,8 @@ import {
   nodeNumberOf,
   type SimulatedNodeSettings,
   withTemplate,
-} from "./node-object.js";
-import { WATCHED_PODS } from "./watched-pods.js";
+} from "./node-object.ts";
+import { WATCHED_PODS } from "./watched-pods.ts";
 
 const PARALLEL_REQUESTS = 64;
 /** Maximum attempts to update a node that controllers are changing. */

@@ -16,8 +16,8 @@ import {
   WorkQueue,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
-import { nodeAddressOf, PodAddresses } from "./addresses.js";
-import { nodeNumberOf } from "./node-object.js";
+import { nodeAddressOf, PodAddresses } from "./addresses.ts";
+import { nodeNumberOf } from "./node-object.ts";
 import {
   behaviorOf,
   isUnreported,
@@ -25,9 +25,9 @@ import {
   simulatedStatus,
   withCurrentSpec,
   withReadiness,
-} from "./pod-status.js";
-import { SimulatedVolumes } from "./simulated-volumes.js";
-import { isSummarized, WATCHED_PODS } from "./watched-pods.js";
+} from "./pod-status.ts";
+import { SimulatedVolumes } from "./simulated-volumes.ts";
+import { isSummarized, WATCHED_PODS } from "./watched-pods.ts";
 
 /** The scheduler binds hundreds of pods at once. */
 const WORKERS = 128;

@@ -19,7 +19,7 @@ import {
   volumeClaimNames,
 } from "@sagong/api/types";
 import { type ControllerContext, WorkQueue } from "@sagong/client/controller";
-import { nodeNumberOf } from "./node-object.js";
+import { nodeNumberOf } from "./node-object.ts";
 
 const PATH_PREFIX = "/simulated/";
 

@@ -6,10 +6,10 @@ import type { RunningComponent } from "@sagong/client/controller";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { advanceUntilSettled } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { PodAddresses } from "./addresses.js";
-import type { SimulatedNodeSettings } from "./node-object.js";
-import { SIMULATE } from "./pod-status.js";
-import { startSimulatedNodes } from "./start-simulated-nodes.js";
+import { PodAddresses } from "./addresses.ts";
+import type { SimulatedNodeSettings } from "./node-object.ts";
+import { SIMULATE } from "./pod-status.ts";
+import { startSimulatedNodes } from "./start-simulated-nodes.ts";
 
 const STATUS = { type: "strategic-merge", subresource: "status" } as const;
 const FIRST = { name: "simulated-1" };

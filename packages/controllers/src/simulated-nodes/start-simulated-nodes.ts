@@ -5,10 +5,10 @@ import { SIMULATED } from "@sagong/api/extensions";
 import { type Clock, type Logger, seededRandom } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { ControllerContext, type RunningComponent } from "@sagong/client/controller";
-import { Heartbeats } from "./heartbeats.js";
-import type { SimulatedNodeSettings } from "./node-object.js";
-import { registerNodes } from "./register-nodes.js";
-import { SimulatedPods } from "./simulated-pods.js";
+import { Heartbeats } from "./heartbeats.ts";
+import type { SimulatedNodeSettings } from "./node-object.ts";
+import { registerNodes } from "./register-nodes.ts";
+import { SimulatedPods } from "./simulated-pods.ts";
 
 export interface SimulatedNodesOptions extends SimulatedNodeSettings {
   /** A client with all rights. */

@@ -3,7 +3,7 @@ import { WAIT_FOR } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, expect, it } from "vitest";
-import { StartOrderController } from "./reconciler.js";
+import { StartOrderController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 afterEach(() => cluster.close());

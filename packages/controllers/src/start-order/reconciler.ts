@@ -30,7 +30,7 @@ import {
   patchIfUnchanged,
   QueueController,
 } from "@sagong/client/controller";
-import { hasJobFailed, isFulfilled } from "./plan.js";
+import { hasJobFailed, isFulfilled } from "./plan.ts";
 
 export class StartOrderController extends QueueController {
   readonly name: string = "start-order";

@@ -4,8 +4,8 @@ import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import { type ControllerContext, patchIfUnchanged } from "@sagong/client/controller";
-import { claimsOf, willClaimBeDeleted, newOwnersOf } from "./claims.js";
-import { ordinalOf } from "./identity.js";
+import { claimsOf, willClaimBeDeleted, newOwnersOf } from "./claims.ts";
+import { ordinalOf } from "./identity.ts";
 
 export type RecordSetEvent = (set: StatefulSet, reason: string, message: string) => void;
 

@@ -1,7 +1,7 @@
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import { asStored } from "@sagong/api/testing";
 import { expect, it } from "vitest";
-import { claimsOf } from "./claims.js";
+import { claimsOf } from "./claims.ts";
 
 it("claimsOf() keeps the labels, annotations and finalizers of a template", () => {
   const kept = { annotations: { note: "1" }, finalizers: ["example.com/backup"] };

@@ -10,7 +10,7 @@ import type {
 import type { PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import { controllerRef } from "@sagong/client/controller";
-import { claimNameOf, firstOrdinalOf, podNameOf } from "./identity.js";
+import { claimNameOf, firstOrdinalOf, podNameOf } from "./identity.ts";
 
 const SET_KIND = { apiVersion: "apps/v1", kind: "StatefulSet" };
 const POD_KIND = { apiVersion: "v1", kind: "Pod" };

@@ -2,7 +2,7 @@ import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import { asStored } from "@sagong/api/testing";
 import { templatePatchOf } from "@sagong/client/controller";
 import { describe, expect, it } from "vitest";
-import { ordinalOf, podOf } from "./identity.js";
+import { ordinalOf, podOf } from "./identity.ts";
 
 const SET: StatefulSet = {
   metadata: { name: "db", namespace: "default" },

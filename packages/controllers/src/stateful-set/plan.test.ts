@@ -3,7 +3,7 @@ import type { ControllerRevision, StatefulSetSpec } from "@sagong/api/gen/apps-v
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
-import { planStatefulSet, type StatefulSetPlan } from "./plan.js";
+import { planStatefulSet, type StatefulSetPlan } from "./plan.ts";
 
 const NOW = Date.parse("2026-01-01T00:10:00Z");
 const revision = (name: string): Stored<ControllerRevision> =>

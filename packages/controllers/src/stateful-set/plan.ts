@@ -24,7 +24,7 @@ import {
   nextAvailableAtMs,
 } from "@sagong/api/types";
 import { isBeingDeleted } from "@sagong/client/controller";
-import { firstOrdinalOf, ordinalOf, revisionOf } from "./identity.js";
+import { firstOrdinalOf, ordinalOf, revisionOf } from "./identity.ts";
 
 export interface StatefulSetObservation {
   readonly set: StatefulSet;

@@ -12,8 +12,8 @@ import type { PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
-import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.js";
-import { StatefulSetController } from "./reconciler.js";
+import { createUnreliableClient, type UnreliableClient } from "../testing/unreliable-client.ts";
+import { StatefulSetController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 let link: UnreliableClient;

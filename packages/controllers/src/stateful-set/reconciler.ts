@@ -14,10 +14,10 @@ import {
   RevisionHistory,
   writeStatus,
 } from "@sagong/client/controller";
-import { ClaimControl } from "./claim-control.js";
-import { ordinalOf, podOf, revisionOf } from "./identity.js";
-import { type NumberedPod, planStatefulSet, type StatefulSetChange } from "./plan.js";
-import { ReplacementDelay } from "./successor-delay.js";
+import { ClaimControl } from "./claim-control.ts";
+import { ordinalOf, podOf, revisionOf } from "./identity.ts";
+import { type NumberedPod, planStatefulSet, type StatefulSetChange } from "./plan.ts";
+import { ReplacementDelay } from "./successor-delay.ts";
 
 /** Time until the next check whether a terminating claim is gone. */
 const CLAIM_RETRY_MS = 1_000;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ReplacementDelay } from "./successor-delay.js";
+import { ReplacementDelay } from "./successor-delay.ts";
 
 it("ReplacementDelay waits half a second before it recreates a pod with the same name", () => {
   const delay = new ReplacementDelay();

@@ -7,8 +7,8 @@ import {
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { schemalessDefinition } from "@sagong/fixtures/custom-resources";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { createUnreliableClient } from "../testing/unreliable-client.js";
-import { StorageVersionMigrator } from "./reconciler.js";
+import { createUnreliableClient } from "../testing/unreliable-client.ts";
+import { StorageVersionMigrator } from "./reconciler.ts";
 
 const KEY = { name: "m" };
 const DEFINITION = { name: "notes.example.com" };

@@ -18,7 +18,7 @@ import type { StorageVersionMigration } from "@sagong/api/gen/storagemigration-v
 import { CUSTOM_RESOURCE_DEFINITIONS as DEFINITIONS, migrationPhase } from "@sagong/api/kinds";
 import { delay, errorText } from "@sagong/base";
 import { type ControllerContext, QueueController, writeStatus } from "@sagong/client/controller";
-import { definitionStatus, migrationStatus, type Progress } from "./status.js";
+import { definitionStatus, migrationStatus, type Progress } from "./status.ts";
 
 type Migration = Stored<StorageVersionMigration>;
 

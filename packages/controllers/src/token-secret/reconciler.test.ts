@@ -6,7 +6,7 @@ import { API_AUDIENCE, ServiceAccountTokens } from "@sagong/apiserver";
 import { silentLogger } from "@sagong/base";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { TokenSecretController } from "./reconciler.js";
+import { TokenSecretController } from "./reconciler.ts";
 
 const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
 const parts = { rootCa: () => "authority", openTokenKey: () => privateKey };

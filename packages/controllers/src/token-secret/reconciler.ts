@@ -20,7 +20,7 @@ import {
   renewCertificates,
   TOKEN_SECRET_TYPE,
 } from "@sagong/client/pki";
-import { planTokenSecret, type TokenSecretDependencies } from "./plan.js";
+import { planTokenSecret, type TokenSecretDependencies } from "./plan.ts";
 
 /** Secrets, indexed by the `namespace/name` of their service account. */
 const BY_ACCOUNT: IndexDefinition<Secret> = { keysOf: (secret) => [keyText(accountOf(secret))] };

@@ -3,7 +3,7 @@ import type { Job } from "@sagong/api/gen/batch-v1";
 import { timeText } from "@sagong/api/meta";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
-import { TtlAfterFinishedController } from "./reconciler.js";
+import { TtlAfterFinishedController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;
 afterEach(() => cluster.close());

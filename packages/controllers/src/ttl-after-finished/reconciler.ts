@@ -2,7 +2,7 @@
 import { isApiError, JOBS, keyOf, keyText } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import { type ControllerContext, QueueController } from "@sagong/client/controller";
-import { finishedConditionOf } from "../job/conditions.js";
+import { finishedConditionOf } from "../job/conditions.ts";
 
 export class TtlAfterFinishedController extends QueueController {
   readonly name: string = "ttl-after-finished";

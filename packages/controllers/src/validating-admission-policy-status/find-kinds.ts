@@ -5,7 +5,7 @@ import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
 import type { Schema } from "@sagong/api/schema";
 import type { JSONSchemaProps } from "@sagong/api/structural";
 import type { ObjectClient } from "@sagong/client";
-import type { CheckedKind, PolicyKinds } from "./type-warnings.js";
+import type { CheckedKind, PolicyKinds } from "./type-warnings.ts";
 
 export interface KindSources {
   readonly schema: Schema;

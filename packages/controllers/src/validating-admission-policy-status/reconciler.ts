@@ -1,7 +1,7 @@
 /** Writes type errors in the expressions of ValidatingAdmissionPolicies to their status. */
 import { VALIDATING_ADMISSION_POLICY } from "@sagong/api/kinds";
 import { type ControllerContext, QueueController } from "@sagong/client/controller";
-import { findPolicyKinds } from "./find-kinds.js";
+import { findPolicyKinds } from "./find-kinds.ts";
 
 export class PolicyStatusController extends QueueController {
   readonly name: string = "validatingadmissionpolicy-status";
@@ -23,7 +23,7 @@ export class PolicyStatusController extends QueueController {
     if (!policy || policy.status?.observedGeneration === generation) return;
     // Loaded on demand: these modules take long to load, and few clusters have a policy.
     const [{ typeWarnings }, { loadSchema }] = await Promise.all([
-      import("./type-warnings.js"),
+      import("./type-warnings.ts"),
       import("@sagong/api/load-schema"),
     ]);
     const schema = loadSchema();

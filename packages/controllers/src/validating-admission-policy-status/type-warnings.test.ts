@@ -5,8 +5,8 @@ import { realClock } from "@sagong/base/real";
 import { schemalessDefinition } from "@sagong/fixtures/custom-resources";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { findPolicyKinds } from "./find-kinds.js";
-import { typeWarnings } from "./type-warnings.js";
+import { findPolicyKinds } from "./find-kinds.ts";
+import { typeWarnings } from "./type-warnings.ts";
 
 const DEPLOYMENTS = { apiGroups: ["apps"], apiVersions: ["v1"], resources: ["deployments"] };
 const SHIPS = { apiGroups: ["example.com"], apiVersions: ["v1"], resources: ["ships"] };

@@ -26,7 +26,7 @@ import {
   SOURCE_PROTECTION,
 } from "@sagong/api/types";
 import { isBeingDeleted, referenceTo } from "@sagong/client/controller";
-import { secretReference, SecretTemplateError } from "./secret-reference.js";
+import { secretReference, SecretTemplateError } from "./secret-reference.ts";
 
 export interface SnapshotObservation {
   readonly snapshot: VolumeSnapshot;

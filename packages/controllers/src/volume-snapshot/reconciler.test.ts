@@ -9,7 +9,7 @@ import type { VolumeSnapshot, VolumeSnapshotContent } from "@sagong/api/gen/snap
 import { CLAIM_AS_SOURCE, CONTENT_PROTECTION, DEFAULT_CLASS } from "@sagong/api/types";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { VolumeSnapshotController } from "./reconciler.js";
+import { VolumeSnapshotController } from "./reconciler.ts";
 
 const DRIVER = "disks.example.com";
 const DATA = { namespace: "default", name: "data" };

@@ -26,7 +26,7 @@ import {
   writeStatus,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
-import { contentFinalizers, planSnapshot, type SnapshotEvent } from "./plan.js";
+import { contentFinalizers, planSnapshot, type SnapshotEvent } from "./plan.ts";
 
 const BY_CLAIM: IndexDefinition<VolumeSnapshot> = {
   keysOf: ({ metadata: { namespace }, spec }) => {

@@ -12,8 +12,8 @@ import {
   skippedFinding,
   warningFinding,
   withSudoIfNeeded,
-} from "./finding.js";
-import type { DoctorTarget, MachineFacts } from "./machine-facts.js";
+} from "./finding.ts";
+import type { DoctorTarget, MachineFacts } from "./machine-facts.ts";
 
 export interface ClockFacts {
   readonly nowMs: number;

@@ -10,8 +10,8 @@ import {
   skippedFinding,
   warningFinding,
   withSudoIfNeeded,
-} from "./finding.js";
-import type { DoctorTarget } from "./machine-facts.js";
+} from "./finding.ts";
+import type { DoctorTarget } from "./machine-facts.ts";
 
 export interface NodeCheck {
   readonly node: string;

@@ -15,8 +15,8 @@ import {
   skippedFinding,
   untriedFinding,
   warningFinding,
-} from "./finding.js";
-import type { MachineFacts } from "./machine-facts.js";
+} from "./finding.ts";
+import type { MachineFacts } from "./machine-facts.ts";
 
 export interface ContainerFacts {
   /** Undefined if neither runc nor a usable crun is installed. */

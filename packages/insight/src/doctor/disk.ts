@@ -6,8 +6,8 @@ import {
   okFinding,
   problemFinding,
   warningFinding,
-} from "./finding.js";
-import type { MachineFacts } from "./machine-facts.js";
+} from "./finding.ts";
+import type { MachineFacts } from "./machine-facts.ts";
 
 export interface DiskFacts extends DiskReserve {
   /** The data folder, or the nearest path above it that exists. */

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { findingsJson, findingsText, summaryText } from "./finding-text.js";
+import { findingsJson, findingsText, summaryText } from "./finding-text.ts";
 import {
   okFinding,
   problemFinding,
   skippedFinding,
   untriedFinding,
   warningFinding,
-} from "./finding.js";
+} from "./finding.ts";
 
 const FOREIGN = problemFinding(
   "runtime",

@@ -7,7 +7,7 @@ import {
   type Style,
   type StyleName,
 } from "@sagong/base/terminal";
-import { type Finding, hasPassed } from "./finding.js";
+import { type Finding, hasPassed } from "./finding.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

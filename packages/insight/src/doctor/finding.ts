@@ -2,7 +2,7 @@
 import { relative, resolve } from "node:path";
 import { quoteIfNeeded, shellQuoted } from "@sagong/base";
 import { CLUSTER_FOLDER } from "@sagong/base/terminal";
-import type { DoctorTarget } from "./machine-facts.js";
+import type { DoctorTarget } from "./machine-facts.ts";
 
 export type Check =
   | "runtime"

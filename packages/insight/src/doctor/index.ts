@@ -1,14 +1,14 @@
 /** The rules of `sagong doctor`. */
-export { type ClockFacts, diagnoseClock } from "./clock.js";
+export { type ClockFacts, diagnoseClock } from "./clock.ts";
 export {
   type ClusterFacts,
   diagnoseCluster,
   diagnoseFolder,
   diagnosePodCheck,
   type NodeCheck,
-} from "./cluster.js";
-export { type ContainerFacts, diagnoseContainers, userNamespaceBlocker } from "./containers.js";
-export { diagnoseDisk, type DiskFacts } from "./disk.js";
+} from "./cluster.ts";
+export { type ContainerFacts, diagnoseContainers, userNamespaceBlocker } from "./containers.ts";
+export { diagnoseDisk, type DiskFacts } from "./disk.ts";
 export {
   type Check,
   type Finding,
@@ -19,9 +19,9 @@ export {
   skippedFinding,
   untriedFinding,
   warningFinding,
-} from "./finding.js";
-export { findingsJson, findingsText, summaryText } from "./finding-text.js";
-export type { DoctorTarget, MachineFacts } from "./machine-facts.js";
+} from "./finding.ts";
+export { findingsJson, findingsText, summaryText } from "./finding-text.ts";
+export type { DoctorTarget, MachineFacts } from "./machine-facts.ts";
 export {
   diagnoseFirewall,
   diagnosePodNetwork,
@@ -29,11 +29,11 @@ export {
   type FirewallFacts,
   type PodNetworkFacts,
   type PortFacts,
-} from "./network.js";
+} from "./network.ts";
 export {
   diagnoseDns,
   diagnoseRegistry,
   type DnsFacts,
   type EndpointFacts,
   type RegistryFacts,
-} from "./outside.js";
+} from "./outside.ts";

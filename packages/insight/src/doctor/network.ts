@@ -1,7 +1,7 @@
 /** Judges pod networks, the firewall and ports. Pure. */
 import type { FirewallBlock } from "@sagong/node";
 import type { RootlessProblem } from "@sagong/node/runtime";
-import { userNamespaceBlocker } from "./containers.js";
+import { userNamespaceBlocker } from "./containers.ts";
 import {
   capitalize,
   commandFor,
@@ -11,8 +11,8 @@ import {
   skippedFinding,
   warningFinding,
   withSudoIfNeeded,
-} from "./finding.js";
-import type { DoctorTarget, MachineFacts } from "./machine-facts.js";
+} from "./finding.ts";
+import type { DoctorTarget, MachineFacts } from "./machine-facts.ts";
 
 export interface PodNetworkFacts {
   readonly obstacles: readonly RootlessProblem[];

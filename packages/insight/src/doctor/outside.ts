@@ -1,6 +1,6 @@
 /** Judges name servers and registries. Pure. */
 import { quoteIfNeeded } from "@sagong/base";
-import { SET_CLOCK } from "./clock.js";
+import { SET_CLOCK } from "./clock.ts";
 import {
   withSudoIfNeeded,
   type Finding,
@@ -8,8 +8,8 @@ import {
   problemFinding,
   skippedFinding,
   warningFinding,
-} from "./finding.js";
-import type { MachineFacts } from "./machine-facts.js";
+} from "./finding.ts";
+import type { MachineFacts } from "./machine-facts.ts";
 
 export interface DnsFacts {
   /** The name for which the servers were asked. */

@@ -1,14 +1,14 @@
 /** Tests for machines that test/machines/doctor.test.ts cannot really create. */
 import { findRootlessProblems } from "@sagong/node/runtime";
 import { describe, expect, it } from "vitest";
-import { diagnoseClock } from "./clock.js";
-import { diagnoseCluster, diagnoseFolder, diagnosePodCheck } from "./cluster.js";
-import { type ContainerFacts, diagnoseContainers } from "./containers.js";
-import { diagnoseDisk } from "./disk.js";
-import type { Finding } from "./finding.js";
-import type { DoctorTarget, MachineFacts } from "./machine-facts.js";
-import { diagnoseFirewall, diagnosePodNetwork } from "./network.js";
-import { diagnoseDns, diagnoseRegistry } from "./outside.js";
+import { diagnoseClock } from "./clock.ts";
+import { diagnoseCluster, diagnoseFolder, diagnosePodCheck } from "./cluster.ts";
+import { type ContainerFacts, diagnoseContainers } from "./containers.ts";
+import { diagnoseDisk } from "./disk.ts";
+import type { Finding } from "./finding.ts";
+import type { DoctorTarget, MachineFacts } from "./machine-facts.ts";
+import { diagnoseFirewall, diagnosePodNetwork } from "./network.ts";
+import { diagnoseDns, diagnoseRegistry } from "./outside.ts";
 
 const install = (packages: string): string => `sudo apt-get install ${packages}`;
 const USER: MachineFacts = {

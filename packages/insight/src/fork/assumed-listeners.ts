@@ -6,8 +6,8 @@ import { keyOf, keyText, type Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
-import { type Answer, nameOf } from "../why/answer.js";
-import type { Listener, Question, Reply } from "../why/questions.js";
+import { type Answer, nameOf } from "../why/answer.ts";
+import type { Listener, Question, Reply } from "../why/questions.ts";
 
 /** Labels that differ between the pods of one workload. */
 const LABEL_OF_ONE_POD = /(?:-hash|-generation|-uid|pod-name|-index)$/;

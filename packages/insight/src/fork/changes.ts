@@ -17,12 +17,12 @@ import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Node, Service } from "@sagong/api/gen/core-v1";
 import { withoutMatchedLabels } from "@sagong/api/kinds";
 import { restoreJob } from "@sagong/client/objects";
-import { type Answer, problemAnswer } from "../why/answer.js";
-import type { ClusterFork } from "./cluster-fork.js";
-import { isSameResource } from "./copy-cluster.js";
-import { toForkVersion } from "./copy-resources.js";
-import type { Change, ChangeTarget } from "./predict-change.js";
-import { settle } from "./virtual-time.js";
+import { type Answer, problemAnswer } from "../why/answer.ts";
+import type { ClusterFork } from "./cluster-fork.ts";
+import { isSameResource } from "./copy-cluster.ts";
+import { toForkVersion } from "./copy-resources.ts";
+import type { Change, ChangeTarget } from "./predict-change.ts";
+import { settle } from "./virtual-time.ts";
 
 /** API groups whose controllers need a network or a storage driver. */
 const UNSIMULATED_GROUPS = /^(?:gateway\.networking|snapshot\.storage|apiregistration)\.k8s\.io$/;

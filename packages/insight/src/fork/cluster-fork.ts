@@ -28,16 +28,16 @@ import type { Informer } from "@sagong/client/informer";
 import { runScheduler } from "@sagong/scheduler";
 import type { SchedulerSettings } from "@sagong/scheduler/config";
 import type { PodInfo } from "@sagong/scheduler/framework";
-import { AssumedAddresses } from "./assumed-addresses.js";
-import { runAssumedScheduler } from "./assumed-scheduler.js";
-import { createCopyAdmission, loadExpressionCode } from "./copy-admission.js";
-import { type CopiedObjects, isConfiguration, isSameResource } from "./copy-cluster.js";
-import { createCopyContext, createCopyControllers } from "./copy-controllers.js";
-import { type MemoryCluster, openMemoryCluster } from "./memory-cluster.js";
-import type { ServerAdmission } from "./server-admission.js";
-import { SimulatedKubelet } from "./simulated-kubelet.js";
-import { SimulatedProvisioner } from "./simulated-provisioner.js";
-import { advanceClockUntil, advanceUntilSettled } from "./virtual-time.js";
+import { AssumedAddresses } from "./assumed-addresses.ts";
+import { runAssumedScheduler } from "./assumed-scheduler.ts";
+import { createCopyAdmission, loadExpressionCode } from "./copy-admission.ts";
+import { type CopiedObjects, isConfiguration, isSameResource } from "./copy-cluster.ts";
+import { createCopyContext, createCopyControllers } from "./copy-controllers.ts";
+import { type MemoryCluster, openMemoryCluster } from "./memory-cluster.ts";
+import type { ServerAdmission } from "./server-admission.ts";
+import { SimulatedKubelet } from "./simulated-kubelet.ts";
+import { SimulatedProvisioner } from "./simulated-provisioner.ts";
+import { advanceClockUntil, advanceUntilSettled } from "./virtual-time.ts";
 
 export interface ForkOptions {
   readonly objects: readonly CopiedObjects[];

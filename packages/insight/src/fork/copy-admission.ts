@@ -12,7 +12,7 @@ import {
   loadValidatingPolicyCode,
 } from "@sagong/apiserver";
 import { silentLogger } from "@sagong/base";
-import type { MemoryCluster } from "./memory-cluster.js";
+import type { MemoryCluster } from "./memory-cluster.ts";
 
 /** Default plug-ins that never run in a fork, with the reasons. */
 export const LEFT_OUT_PLUGINS: Readonly<Record<string, string>> = {

@@ -3,9 +3,9 @@ import { SERVICE_CIDRS } from "@sagong/api/kinds";
 import { VirtualClock } from "@sagong/base";
 import { nodeOf } from "@sagong/scheduler/testing";
 import { expect, it } from "vitest";
-import type { InquirySession } from "../inquiry/inquiry-session.js";
-import { COPIED, copyCluster } from "./copy-cluster.js";
-import { openMemoryCluster } from "./memory-cluster.js";
+import type { InquirySession } from "../inquiry/inquiry-session.ts";
+import { COPIED, copyCluster } from "./copy-cluster.ts";
+import { openMemoryCluster } from "./memory-cluster.ts";
 
 it("copyCluster() copies the service IP range, so that existing services stay valid", async () => {
   const clock = new VirtualClock(0);

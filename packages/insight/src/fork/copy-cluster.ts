@@ -56,13 +56,13 @@ import {
   VALIDATING_ADMISSION_POLICY_BINDING,
 } from "@sagong/api/kinds";
 import type { SchedulerSettings } from "@sagong/scheduler/config";
-import { readReply } from "../inquiry/inquiry.js";
-import type { InquirySession } from "../inquiry/inquiry-session.js";
-import { isForeignServer } from "../inquiry/is-foreign-server.js";
-import { withName } from "../why/object-index.js";
-import type { Question, Reply } from "../why/questions.js";
-import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.js";
-import { copyResources, OTHER_NAMESPACES } from "./copy-resources.js";
+import { readReply } from "../inquiry/inquiry.ts";
+import type { InquirySession } from "../inquiry/inquiry-session.ts";
+import { isForeignServer } from "../inquiry/is-foreign-server.ts";
+import { withName } from "../why/object-index.ts";
+import type { Question, Reply } from "../why/questions.ts";
+import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.ts";
+import { copyResources, OTHER_NAMESPACES } from "./copy-resources.ts";
 
 export const POLICIES: readonly Resource[] = [
   VALIDATING_ADMISSION_POLICY,

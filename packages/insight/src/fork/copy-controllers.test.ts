@@ -6,15 +6,15 @@ import { type ControllerContext, EventRecorder } from "@sagong/client/controller
 import { deferredControllers, immediateControllers, NODE_MASK_SIZES } from "@sagong/controllers";
 import { runScheduler } from "@sagong/scheduler";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { createCopyAdmission, LEFT_OUT_PLUGINS } from "./copy-admission.js";
-import { COPIED } from "./copy-cluster.js";
+import { createCopyAdmission, LEFT_OUT_PLUGINS } from "./copy-admission.ts";
+import { COPIED } from "./copy-cluster.ts";
 import {
   createCopyContext,
   createCopyControllers,
   LEFT_OUT_CONTROLLERS,
-} from "./copy-controllers.js";
-import { openMemoryCluster } from "./memory-cluster.js";
-import { advanceUntilSettled } from "./virtual-time.js";
+} from "./copy-controllers.ts";
+import { openMemoryCluster } from "./memory-cluster.ts";
+import { advanceUntilSettled } from "./virtual-time.ts";
 
 function unused(): never {
   throw new Error("the controllers are not started");

@@ -8,7 +8,7 @@ import {
   type Resource,
 } from "@sagong/api";
 import type { ObjectSession } from "@sagong/client/objects";
-import type { CopiedObjects, CopiedResources } from "./copy-cluster.js";
+import type { CopiedObjects, CopiedResources } from "./copy-cluster.ts";
 
 export const OTHER_NAMESPACES = "objects of other namespaces";
 

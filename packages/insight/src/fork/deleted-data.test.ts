@@ -15,12 +15,12 @@ import { LOCAL_PROVISIONER } from "@sagong/api/types";
 import { assertDefined, seededRandom } from "@sagong/base";
 import { judgeDataLoss } from "@sagong/client/objects";
 import { describe, expect, it } from "vitest";
-import { chainChanges, put, remove, scale } from "./changes.js";
-import { ClusterFork } from "./cluster-fork.js";
-import { type ClusterCopy, copiedItems, findCopied } from "./copy-cluster.js";
-import { drain } from "./drain.js";
-import { type Change, predictChange } from "./predict-change.js";
-import { closeAndCopy, clusterWith, CONTAINERS } from "./testing/small-cluster.js";
+import { chainChanges, put, remove, scale } from "./changes.ts";
+import { ClusterFork } from "./cluster-fork.ts";
+import { type ClusterCopy, copiedItems, findCopied } from "./copy-cluster.ts";
+import { drain } from "./drain.ts";
+import { type Change, predictChange } from "./predict-change.ts";
+import { closeAndCopy, clusterWith, CONTAINERS } from "./testing/small-cluster.ts";
 
 const SEEDS = Number(process.env["SAGONG_FUZZ_SEEDS"] ?? 2);
 const namespace = "shop";

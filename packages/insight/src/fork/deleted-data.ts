@@ -22,11 +22,11 @@ import {
   type DataWrite,
   judgeDataLoss,
 } from "@sagong/client/objects";
-import { problemAnswer } from "../why/answer.js";
-import { subjectOf } from "../why/subjects.js";
-import { type ClusterCopy, copiedItems, findCopied, readObject } from "./copy-cluster.js";
-import type { Break } from "./outcome/problem-changes.js";
-import type { ChangeTarget } from "./predict-change.js";
+import { problemAnswer } from "../why/answer.ts";
+import { subjectOf } from "../why/subjects.ts";
+import { type ClusterCopy, copiedItems, findCopied, readObject } from "./copy-cluster.ts";
+import type { Break } from "./outcome/problem-changes.ts";
+import type { ChangeTarget } from "./predict-change.ts";
 
 /** The objects of a fork whose fate decides about data, by UID. */
 export type DataState = ReadonlyMap<string, DataHolder>;

@@ -4,12 +4,12 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { quoteIfNeeded } from "@sagong/base";
 import { controllerOf } from "@sagong/client/controller";
-import { type Answer, nameOf, problemAnswer } from "../why/answer.js";
-import { mergeSimilarAnswers } from "../why/similar-answers.js";
-import { changeOf } from "./changes.js";
-import type { ClusterFork } from "./cluster-fork.js";
-import type { Change } from "./predict-change.js";
-import { advanceUntilSettled } from "./virtual-time.js";
+import { type Answer, nameOf, problemAnswer } from "../why/answer.ts";
+import { mergeSimilarAnswers } from "../why/similar-answers.ts";
+import { changeOf } from "./changes.ts";
+import type { ClusterFork } from "./cluster-fork.ts";
+import type { Change } from "./predict-change.ts";
+import { advanceUntilSettled } from "./virtual-time.ts";
 
 const MIRROR_POD = "kubernetes.io/config.mirror";
 

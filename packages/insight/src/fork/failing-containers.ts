@@ -6,7 +6,7 @@ import type { Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import { CONFIGURATION_DIGEST } from "@sagong/api/extensions";
 import type { Container, ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
-import { type Answer, nameOf, problemAnswer } from "../why/answer.js";
+import { type Answer, nameOf, problemAnswer } from "../why/answer.ts";
 
 interface Failure {
   /** Name of the pod, for example `pod/web-1`. */

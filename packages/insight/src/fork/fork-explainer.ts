@@ -6,26 +6,26 @@
  */
 import { type KubeObject, NODES, PODS, type Resource, SECRETS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { inspectCertificate } from "../inquiry/inspect-certificate.js";
-import { objectsIn } from "../inquiry/inquiry-mask.js";
-import { AnswerMask } from "../secrets/answer-mask.js";
-import { type Answer, nameOf } from "../why/answer.js";
-import { explainAll } from "../why/explain-all.js";
-import { explain } from "../why/explain.js";
-import { type Facts, hasSagongAgent } from "../why/facts.js";
-import { type Question, questionKey, type Reply } from "../why/questions.js";
-import { gatherFacts } from "../why/gather-facts.js";
-import { explainMissingReferences } from "../why/pods/missing-references.js";
-import { mergeSimilarAnswers } from "../why/similar-answers.js";
-import { explainCreationFailure } from "../why/workloads/owned-pods.js";
-import { AssumedListeners } from "./assumed-listeners.js";
-import type { ClusterFork } from "./cluster-fork.js";
-import { copiedPods, findCopied } from "./copy-cluster.js";
-import { readFork } from "./fork-reader.js";
-import type { NarrowCopy } from "./narrow-copy.js";
-import type { Workload } from "./outcome/workload.js";
-import { ownerOf } from "./outcome/workload-outcome.js";
-import { currentAndFuturePods } from "./workloads.js";
+import { inspectCertificate } from "../inquiry/inspect-certificate.ts";
+import { objectsIn } from "../inquiry/inquiry-mask.ts";
+import { AnswerMask } from "../secrets/answer-mask.ts";
+import { type Answer, nameOf } from "../why/answer.ts";
+import { explainAll } from "../why/explain-all.ts";
+import { explain } from "../why/explain.ts";
+import { type Facts, hasSagongAgent } from "../why/facts.ts";
+import { type Question, questionKey, type Reply } from "../why/questions.ts";
+import { gatherFacts } from "../why/gather-facts.ts";
+import { explainMissingReferences } from "../why/pods/missing-references.ts";
+import { mergeSimilarAnswers } from "../why/similar-answers.ts";
+import { explainCreationFailure } from "../why/workloads/owned-pods.ts";
+import { AssumedListeners } from "./assumed-listeners.ts";
+import type { ClusterFork } from "./cluster-fork.ts";
+import { copiedPods, findCopied } from "./copy-cluster.ts";
+import { readFork } from "./fork-reader.ts";
+import type { NarrowCopy } from "./narrow-copy.ts";
+import type { Workload } from "./outcome/workload.ts";
+import { ownerOf } from "./outcome/workload-outcome.ts";
+import { currentAndFuturePods } from "./workloads.ts";
 
 export class ForkExplainer {
   /** Resources to which the server denied access. */

@@ -21,18 +21,18 @@ import type { ConfigMap } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import type { FieldChange } from "@sagong/api/patch";
 import { objectEvents } from "@sagong/client/objects";
-import { type PastChange, PLANNED, type Question, type Reply } from "../why/questions.js";
-import { inNamespace } from "../why/object-index.js";
-import type { AssumedListeners } from "./assumed-listeners.js";
-import type { ClusterFork } from "./cluster-fork.js";
+import { type PastChange, PLANNED, type Question, type Reply } from "../why/questions.ts";
+import { inNamespace } from "../why/object-index.ts";
+import type { AssumedListeners } from "./assumed-listeners.ts";
+import type { ClusterFork } from "./cluster-fork.ts";
 import {
   type ClusterCopy,
   copiedItems,
   findCopied,
   isConfiguration,
   isSameResource,
-} from "./copy-cluster.js";
-import type { NarrowCopy } from "./narrow-copy.js";
+} from "./copy-cluster.ts";
+import type { NarrowCopy } from "./narrow-copy.ts";
 
 export interface ForkSources {
   readonly copy: NarrowCopy;

@@ -8,21 +8,21 @@ export {
   remove,
   removeNode,
   scale,
-} from "./changes.js";
-export { ClusterFork } from "./cluster-fork.js";
-export { checkNode, copyCluster } from "./copy-cluster.js";
-export { drain } from "./drain.js";
-export { type MemoryCluster, openMemoryCluster } from "./memory-cluster.js";
-export type { NodeOutcome } from "./outcome/node-outcome.js";
-export type { PlacedPod, WorkloadOutcome } from "./outcome/workload-outcome.js";
-export { planManifest, type PlannedChange, type PlannedObject } from "./plan-manifest.js";
-export { planManifests } from "./plan-manifests.js";
+} from "./changes.ts";
+export { ClusterFork } from "./cluster-fork.ts";
+export { checkNode, copyCluster } from "./copy-cluster.ts";
+export { drain } from "./drain.ts";
+export { type MemoryCluster, openMemoryCluster } from "./memory-cluster.ts";
+export type { NodeOutcome } from "./outcome/node-outcome.ts";
+export type { PlacedPod, WorkloadOutcome } from "./outcome/workload-outcome.ts";
+export { planManifest, type PlannedChange, type PlannedObject } from "./plan-manifest.ts";
+export { planManifests } from "./plan-manifests.ts";
 export {
   type Change,
   isComplete,
   losesData,
   type Outcome,
   predictChange,
-} from "./predict-change.js";
-export { advanceClock, advanceClockUntil, settle, advanceUntilSettled } from "./virtual-time.js";
-export { predictUndo } from "./predict-undo.js";
+} from "./predict-change.ts";
+export { advanceClock, advanceClockUntil, settle, advanceUntilSettled } from "./virtual-time.ts";
+export { predictUndo } from "./predict-undo.ts";

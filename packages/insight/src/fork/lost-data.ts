@@ -9,11 +9,11 @@ import {
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
 import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
 import { type JSONSchemaProps, prune, structuralNode } from "@sagong/api/structural";
-import { formatList, problemAnswer } from "../why/answer.js";
-import { subjectOf } from "../why/subjects.js";
-import { type ClusterCopy, isSameResource, readObject } from "./copy-cluster.js";
-import type { Break } from "./outcome/problem-changes.js";
-import type { ChangeTarget } from "./predict-change.js";
+import { formatList, problemAnswer } from "../why/answer.ts";
+import { subjectOf } from "../why/subjects.ts";
+import { type ClusterCopy, isSameResource, readObject } from "./copy-cluster.ts";
+import type { Break } from "./outcome/problem-changes.ts";
+import type { ChangeTarget } from "./predict-change.ts";
 
 export async function explainLostData(
   copy: ClusterCopy,

@@ -18,14 +18,14 @@ import { hasEnded } from "@sagong/api/types";
 import { findUncoveredRules, RbacPolicy } from "@sagong/apiserver";
 import { assertDefined } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import { accountOf } from "../why/access/explain-account.js";
-import { type Answer, formatList, problemAnswer } from "../why/answer.js";
-import { withSubjects } from "../why/subjects.js";
-import { copiedItems, copiedPods } from "./copy-cluster.js";
-import type { NarrowCopy } from "./narrow-copy.js";
-import { ownerNameResolver } from "./outcome/workload-outcome.js";
-import type { ChangeTarget } from "./predict-change.js";
-import { WORKLOADS, workloadsOf } from "./workloads.js";
+import { accountOf } from "../why/access/explain-account.ts";
+import { type Answer, formatList, problemAnswer } from "../why/answer.ts";
+import { withSubjects } from "../why/subjects.ts";
+import { copiedItems, copiedPods } from "./copy-cluster.ts";
+import type { NarrowCopy } from "./narrow-copy.ts";
+import { ownerNameResolver } from "./outcome/workload-outcome.ts";
+import type { ChangeTarget } from "./predict-change.ts";
+import { WORKLOADS, workloadsOf } from "./workloads.ts";
 
 export const RBAC: readonly Resource[] = [
   ROLES,

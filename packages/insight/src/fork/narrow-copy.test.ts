@@ -8,9 +8,9 @@ import {
   SERVICES,
 } from "@sagong/api";
 import { beforeAll, describe, expect, it } from "vitest";
-import { put, remove, scale } from "./changes.js";
-import { type ClusterCopy, copiedItems, findCopied } from "./copy-cluster.js";
-import { narrowCopy } from "./narrow-copy.js";
+import { put, remove, scale } from "./changes.ts";
+import { type ClusterCopy, copiedItems, findCopied } from "./copy-cluster.ts";
+import { narrowCopy } from "./narrow-copy.ts";
 import {
   clusterWith,
   DEFAULT,
@@ -21,7 +21,7 @@ import {
   place,
   service,
   settings,
-} from "./testing/small-cluster.js";
+} from "./testing/small-cluster.ts";
 
 /** A deployment with two pods and a secret of its name. */
 function app(name: string, cpu: string, ...sources: readonly object[]): KubeObject {

@@ -12,17 +12,17 @@ import {
 } from "@sagong/api";
 import { RESTART_ON_CHANGE, WAIT_FOR } from "@sagong/api/extensions";
 import type { ValidatingAdmissionPolicy } from "@sagong/api/gen/admissionregistration-v1";
-import { referencesOf } from "../references/references-of.js";
+import { referencesOf } from "../references/references-of.ts";
 import {
   type ClusterCopy,
   copiedItems,
   type CopiedObjects,
   isSameResource,
-} from "./copy-cluster.js";
-import { changesRights, RBAC } from "./lost-rights.js";
-import { findAffected, type TypedObject } from "./outcome/affected-objects.js";
-import type { WorkloadObject } from "./outcome/workload.js";
-import type { ChangeTarget } from "./predict-change.js";
+} from "./copy-cluster.ts";
+import { changesRights, RBAC } from "./lost-rights.ts";
+import { findAffected, type TypedObject } from "./outcome/affected-objects.ts";
+import type { WorkloadObject } from "./outcome/workload.ts";
+import type { ChangeTarget } from "./predict-change.ts";
 
 export interface NarrowCopy extends ClusterCopy {
   readonly aside: Pick<ClusterCopy, "objects">;

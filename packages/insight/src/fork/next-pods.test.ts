@@ -11,8 +11,8 @@ import {
   VALIDATING_ADMISSION_POLICY_BINDING,
 } from "@sagong/api/kinds";
 import { describe, expect, it } from "vitest";
-import { chainChanges, put } from "./changes.js";
-import type { Change } from "./predict-change.js";
+import { chainChanges, put } from "./changes.ts";
+import type { Change } from "./predict-change.ts";
 import {
   clusterWith,
   CONTAINERS,
@@ -20,7 +20,7 @@ import {
   namesOf,
   objectOf,
   outcomeOf,
-} from "./testing/small-cluster.js";
+} from "./testing/small-cluster.ts";
 
 const quota = (hard: object): Change => put(RESOURCE_QUOTAS, objectOf("most", { spec: { hard } }));
 const limits = (limit: object): Change =>

@@ -7,16 +7,16 @@ import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { CronJob } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { parseQuantity } from "@sagong/api/meta";
-import { type Answer, problemAnswer } from "../why/answer.js";
-import { subjectOf } from "../why/subjects.js";
-import type { ClusterFork } from "./cluster-fork.js";
-import { copiedItems } from "./copy-cluster.js";
-import type { NarrowCopy } from "./narrow-copy.js";
-import type { WorkloadObject } from "./outcome/workload.js";
-import type { ChangeTarget } from "./predict-change.js";
-import type { ServerAdmission } from "./server-admission.js";
-import { advanceUntilSettled } from "./virtual-time.js";
-import { WORKLOADS } from "./workloads.js";
+import { type Answer, problemAnswer } from "../why/answer.ts";
+import { subjectOf } from "../why/subjects.ts";
+import type { ClusterFork } from "./cluster-fork.ts";
+import { copiedItems } from "./copy-cluster.ts";
+import type { NarrowCopy } from "./narrow-copy.ts";
+import type { WorkloadObject } from "./outcome/workload.ts";
+import type { ChangeTarget } from "./predict-change.ts";
+import type { ServerAdmission } from "./server-admission.ts";
+import { advanceUntilSettled } from "./virtual-time.ts";
+import { WORKLOADS } from "./workloads.ts";
 
 export interface PodTrial {
   readonly copy: NarrowCopy;

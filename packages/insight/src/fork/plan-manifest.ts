@@ -10,9 +10,9 @@ import {
   type ManifestTarget,
   type ObjectSession,
 } from "@sagong/client/objects";
-import { put, recreate } from "./changes.js";
-import { REFUSALS_BY_KIND } from "./copy-admission.js";
-import type { Change } from "./predict-change.js";
+import { put, recreate } from "./changes.ts";
+import { REFUSALS_BY_KIND } from "./copy-admission.ts";
+import type { Change } from "./predict-change.ts";
 
 export interface PlannedObject {
   /** For example `deployment.apps/web`. */

@@ -2,11 +2,11 @@
 import { isApiError } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
 import { type Manifest, manifestTarget, ObjectError } from "@sagong/client/objects";
-import type { InquirySession } from "../inquiry/inquiry-session.js";
-import { chainChanges } from "./changes.js";
-import { copyCluster } from "./copy-cluster.js";
-import { planManifest, type PlannedChange, type PlannedObject } from "./plan-manifest.js";
-import { type Outcome, predictChange } from "./predict-change.js";
+import type { InquirySession } from "../inquiry/inquiry-session.ts";
+import { chainChanges } from "./changes.ts";
+import { copyCluster } from "./copy-cluster.ts";
+import { planManifest, type PlannedChange, type PlannedObject } from "./plan-manifest.ts";
+import { type Outcome, predictChange } from "./predict-change.ts";
 
 export interface ManifestsPlan {
   /** The valid manifests, in their order. */

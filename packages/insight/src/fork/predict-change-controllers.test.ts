@@ -13,9 +13,9 @@ import {
   type KubeObject,
 } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { put, recreate, remove } from "./changes.js";
-import { drain } from "./drain.js";
-import { isComplete } from "./predict-change.js";
+import { put, recreate, remove } from "./changes.ts";
+import { drain } from "./drain.ts";
+import { isComplete } from "./predict-change.ts";
 import {
   place,
   deployment,
@@ -28,7 +28,7 @@ import {
   CONTAINERS,
   USES_SETTINGS,
   namesOf,
-} from "./testing/small-cluster.js";
+} from "./testing/small-cluster.ts";
 
 describe("predictChange() with all controllers", () => {
   it("names the service and the ingress that a typo in a selector breaks", async () => {

@@ -13,10 +13,10 @@ import {
 } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { addNode, put, remove, removeNode, scale } from "./changes.js";
-import type { ClusterCopy } from "./copy-cluster.js";
-import { drain } from "./drain.js";
-import { isComplete } from "./predict-change.js";
+import { addNode, put, remove, removeNode, scale } from "./changes.ts";
+import type { ClusterCopy } from "./copy-cluster.ts";
+import { drain } from "./drain.ts";
+import { isComplete } from "./predict-change.ts";
 import {
   DEFAULT,
   place,
@@ -30,7 +30,7 @@ import {
   settings,
   CONTAINERS,
   namesOf,
-} from "./testing/small-cluster.js";
+} from "./testing/small-cluster.ts";
 
 /** Simulates a server with slow responses. The copy itself contains no config maps. */
 function createSlowReader(cluster: ClusterCopy): ClusterCopy["read"] {

@@ -19,36 +19,36 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import { hasEnded } from "@sagong/api/types";
 import type { PodInfo } from "@sagong/scheduler/framework";
-import { type Answer, nameOf } from "../why/answer.js";
-import { mergeSimilarAnswers } from "../why/similar-answers.js";
-import { ClusterFork } from "./cluster-fork.js";
-import { type ClusterCopy, copiedPods } from "./copy-cluster.js";
-import { explainDeletedData, readDataState } from "./deleted-data.js";
-import { FailingContainers } from "./failing-containers.js";
-import { ForkExplainer } from "./fork-explainer.js";
-import { explainLostData } from "./lost-data.js";
-import { changesRights, explainLostRights, readRights } from "./lost-rights.js";
-import { type NarrowCopy, narrowCopy } from "./narrow-copy.js";
-import { newRefusals, tryNextPods } from "./next-pods.js";
-import { type NodeOutcome, nodeOutcomes } from "./outcome/node-outcome.js";
-import { PodChanges } from "./outcome/pod-changes.js";
-import { podInfosOf } from "./outcome/pod-infos.js";
+import { type Answer, nameOf } from "../why/answer.ts";
+import { mergeSimilarAnswers } from "../why/similar-answers.ts";
+import { ClusterFork } from "./cluster-fork.ts";
+import { type ClusterCopy, copiedPods } from "./copy-cluster.ts";
+import { explainDeletedData, readDataState } from "./deleted-data.ts";
+import { FailingContainers } from "./failing-containers.ts";
+import { ForkExplainer } from "./fork-explainer.ts";
+import { explainLostData } from "./lost-data.ts";
+import { changesRights, explainLostRights, readRights } from "./lost-rights.ts";
+import { type NarrowCopy, narrowCopy } from "./narrow-copy.ts";
+import { newRefusals, tryNextPods } from "./next-pods.ts";
+import { type NodeOutcome, nodeOutcomes } from "./outcome/node-outcome.ts";
+import { PodChanges } from "./outcome/pod-changes.ts";
+import { podInfosOf } from "./outcome/pod-infos.ts";
 import {
   compareProblems,
   type ProblemChanges,
   withKnownCauses,
-} from "./outcome/problem-changes.js";
-import type { Workload } from "./outcome/workload.js";
+} from "./outcome/problem-changes.ts";
+import type { Workload } from "./outcome/workload.ts";
 import {
   isReady,
   ownerOf,
   type WorkloadOutcome,
   type WorkloadsBeforeAndAfter,
   workloadOutcomes,
-} from "./outcome/workload-outcome.js";
-import { ServerAdmission } from "./server-admission.js";
-import { findUnpredicted } from "./unpredicted.js";
-import { workloadsOf } from "./workloads.js";
+} from "./outcome/workload-outcome.ts";
+import { ServerAdmission } from "./server-admission.ts";
+import { findUnpredicted } from "./unpredicted.ts";
+import { workloadsOf } from "./workloads.ts";
 
 export interface Outcome extends ProblemChanges {
   /** Reasons why the change could not be applied completely. */

@@ -1,9 +1,9 @@
 /** Predicts what the undo of several changes would do to pods and nodes. */
 import { keyOf } from "@sagong/api";
 import type { UndoStep } from "@sagong/client/objects";
-import { chainChanges, put, remove } from "./changes.js";
-import { copyCluster } from "./copy-cluster.js";
-import { type Outcome, predictChange } from "./predict-change.js";
+import { chainChanges, put, remove } from "./changes.ts";
+import { copyCluster } from "./copy-cluster.ts";
+import { type Outcome, predictChange } from "./predict-change.ts";
 
 export async function predictUndo(
   session: Parameters<typeof copyCluster>[0],

@@ -13,10 +13,10 @@ import {
   VALIDATING_WEBHOOK_CONFIGURATION as WEBHOOKS,
 } from "@sagong/api/kinds";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { put, remove, scale } from "./changes.js";
-import { ClusterFork } from "./cluster-fork.js";
-import type { ClusterCopy } from "./copy-cluster.js";
-import { isComplete } from "./predict-change.js";
+import { put, remove, scale } from "./changes.ts";
+import { ClusterFork } from "./cluster-fork.ts";
+import type { ClusterCopy } from "./copy-cluster.ts";
+import { isComplete } from "./predict-change.ts";
 import {
   clusterWith,
   CONTAINERS,
@@ -24,8 +24,8 @@ import {
   objectOf,
   outcomeOf,
   place,
-} from "./testing/small-cluster.js";
-import { advanceUntilSettled } from "./virtual-time.js";
+} from "./testing/small-cluster.ts";
+import { advanceUntilSettled } from "./virtual-time.ts";
 
 const webhookFor = (app: string) => ({
   name: `${app}.example.com`,

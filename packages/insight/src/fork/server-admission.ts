@@ -21,10 +21,10 @@ import { withoutMatchedLabels } from "@sagong/api/kinds";
 import { matchesLabels } from "@sagong/api/selectors";
 import { AdmissionChain, type AdmissionReader, type AdmissionRequest } from "@sagong/apiserver";
 import { toStored } from "@sagong/apiserver/storage";
-import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.js";
-import { createCopyAdmission, REFUSALS_BY_KIND } from "./copy-admission.js";
-import { type ClusterCopy, copiedItems, isSameResource, POLICIES } from "./copy-cluster.js";
-import type { ChangeTarget } from "./predict-change.js";
+import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.ts";
+import { createCopyAdmission, REFUSALS_BY_KIND } from "./copy-admission.ts";
+import { type ClusterCopy, copiedItems, isSameResource, POLICIES } from "./copy-cluster.ts";
+import type { ChangeTarget } from "./predict-change.ts";
 
 /** Replicas share one dry run. Each pod of a stateful set or daemon set needs its own. */
 const MAX_DRY_RUNS = 200;

@@ -3,16 +3,16 @@ import { CONFIG_MAPS, HORIZONTAL_POD_AUTOSCALERS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
 import { addToGroup } from "@sagong/base";
-import { formatList } from "../why/answer.js";
-import { managerOf, managerText } from "../why/owners/manager-of.js";
-import { AUTOSCALER_STATUS, findNodeAutoscaler } from "../why/owners/node-autoscaler.js";
-import type { ClusterFork } from "./cluster-fork.js";
-import { copiedPods, readObject } from "./copy-cluster.js";
-import type { NarrowCopy } from "./narrow-copy.js";
-import type { PodChanges } from "./outcome/pod-changes.js";
-import type { WorkloadOutcome } from "./outcome/workload-outcome.js";
-import type { ChangeTarget } from "./predict-change.js";
-import type { ServerAdmission } from "./server-admission.js";
+import { formatList } from "../why/answer.ts";
+import { managerOf, managerText } from "../why/owners/manager-of.ts";
+import { AUTOSCALER_STATUS, findNodeAutoscaler } from "../why/owners/node-autoscaler.ts";
+import type { ClusterFork } from "./cluster-fork.ts";
+import { copiedPods, readObject } from "./copy-cluster.ts";
+import type { NarrowCopy } from "./narrow-copy.ts";
+import type { PodChanges } from "./outcome/pod-changes.ts";
+import type { WorkloadOutcome } from "./outcome/workload-outcome.ts";
+import type { ChangeTarget } from "./predict-change.ts";
+import type { ServerAdmission } from "./server-admission.ts";
 
 export interface ChangedFork {
   readonly copy: NarrowCopy;

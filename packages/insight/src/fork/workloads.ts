@@ -12,7 +12,7 @@ import {
 } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
-import type { Workload, WorkloadObject } from "./outcome/workload.js";
+import type { Workload, WorkloadObject } from "./outcome/workload.ts";
 
 export const WORKLOADS: readonly Resource[] = [
   DEPLOYMENTS,

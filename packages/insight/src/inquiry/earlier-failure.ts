@@ -4,9 +4,9 @@ import type { Job } from "@sagong/api/gen/batch-v1";
 import { humanDuration } from "@sagong/api/meta";
 import { errorCauseLines } from "@sagong/base";
 import { findDeletedPodsOf, type ObjectSession } from "@sagong/client/objects";
-import type { Answer } from "../why/answer.js";
-import { findFailure } from "../why/workloads/deleted-pod-failure.js";
-import { readLog } from "./read-log.js";
+import type { Answer } from "../why/answer.ts";
+import { findFailure } from "../why/workloads/deleted-pod-failure.ts";
+import { readLog } from "./read-log.ts";
 
 const WORKLOADS = new Set(["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job"]);
 

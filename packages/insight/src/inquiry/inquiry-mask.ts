@@ -4,10 +4,10 @@
  */
 import { isApiError, type KubeObject, SECRETS } from "@sagong/api";
 import type { ApiCalls } from "@sagong/client/objects";
-import { AnswerMask, WITHOUT_HELM } from "../secrets/answer-mask.js";
-import type { Answer } from "../why/answer.js";
-import type { Reply } from "../why/questions.js";
-import { hasEvidence } from "./earlier-failure.js";
+import { AnswerMask, WITHOUT_HELM } from "../secrets/answer-mask.ts";
+import type { Answer } from "../why/answer.ts";
+import type { Reply } from "../why/questions.ts";
+import { hasEvidence } from "./earlier-failure.ts";
 
 export class InquiryMask {
   readonly #calls: ApiCalls;

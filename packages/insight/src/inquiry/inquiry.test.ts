@@ -1,8 +1,8 @@
 import { ApiError, badRequest } from "@sagong/api";
 import type { ObjectSession } from "@sagong/client/objects";
 import { expect, it } from "vitest";
-import type { ContainerLog } from "../why/questions.js";
-import { readReply } from "./inquiry.js";
+import type { ContainerLog } from "../why/questions.ts";
+import { readReply } from "./inquiry.ts";
 
 /** Reads the log of a container whose runs have printed these texts. `next` starts after one request. */
 function readContainerLog(

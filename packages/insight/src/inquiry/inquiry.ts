@@ -9,26 +9,26 @@ import {
   type ServerResource,
 } from "@sagong/client/objects";
 import { resourcePath } from "@sagong/client/rest";
-import type { Answer } from "../why/answer.js";
-import { explain } from "../why/explain.js";
-import { explainAll } from "../why/explain-all.js";
-import type { Facts, FactsContext } from "../why/facts.js";
-import type { Listener, Question, Reply } from "../why/questions.js";
-import { gatherFacts } from "../why/gather-facts.js";
-import { findStaleWorkloads } from "../why/pods/links/stale-variables.js";
-import { withEarlierFailure } from "./earlier-failure.js";
-import { InquiryMask } from "./inquiry-mask.js";
-import type { InquirySession } from "./inquiry-session.js";
-import { inspectCertificate } from "./inspect-certificate.js";
-import { readChanges, readEdits } from "./read-changes.js";
-import { readLog } from "./read-log.js";
-import { readNodeHeadroom } from "./read-node-room.js";
+import type { Answer } from "../why/answer.ts";
+import { explain } from "../why/explain.ts";
+import { explainAll } from "../why/explain-all.ts";
+import type { Facts, FactsContext } from "../why/facts.ts";
+import type { Listener, Question, Reply } from "../why/questions.ts";
+import { gatherFacts } from "../why/gather-facts.ts";
+import { findStaleWorkloads } from "../why/pods/links/stale-variables.ts";
+import { withEarlierFailure } from "./earlier-failure.ts";
+import { InquiryMask } from "./inquiry-mask.ts";
+import type { InquirySession } from "./inquiry-session.ts";
+import { inspectCertificate } from "./inspect-certificate.ts";
+import { readChanges, readEdits } from "./read-changes.ts";
+import { readLog } from "./read-log.ts";
+import { readNodeHeadroom } from "./read-node-room.ts";
 import { loadPatternCompiler } from "@sagong/network/ingress/routes";
-import { explainUrl, type UrlQuestion } from "../why/explain-url.js";
-import { findDeletionRequest } from "../why/broken-reference.js";
-import { explainByLeftEvents, explainDeleted } from "../why/changes/explain-deleted.js";
-import { isForeignServer } from "./is-foreign-server.js";
-import { readErrors } from "./read-errors.js";
+import { explainUrl, type UrlQuestion } from "../why/explain-url.ts";
+import { findDeletionRequest } from "../why/broken-reference.ts";
+import { explainByLeftEvents, explainDeleted } from "../why/changes/explain-deleted.ts";
+import { isForeignServer } from "./is-foreign-server.ts";
+import { readErrors } from "./read-errors.ts";
 
 type InquiryOptions = Pick<FactsContext, "searchesLogs" | "samplesNodes">;
 

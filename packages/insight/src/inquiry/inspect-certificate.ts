@@ -1,6 +1,6 @@
 /** Reads the certificate and the key of a TLS secret. */
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import type { CertificateDetails } from "../why/facts.js";
+import type { CertificateDetails } from "../why/facts.ts";
 
 /** Both arguments are in Base64, as in a secret. Undefined if the certificate cannot be read. */
 export function inspectCertificate(cert: string, key: string): CertificateDetails | undefined {

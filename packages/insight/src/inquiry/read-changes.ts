@@ -7,7 +7,7 @@ import {
   type ObjectSession,
   readRecentChanges,
 } from "@sagong/client/objects";
-import type { PastChange, PastEdit } from "../why/questions.js";
+import type { PastChange, PastEdit } from "../why/questions.ts";
 
 /**
  * Number of changes to read. Status changes count too, and each template change causes several of

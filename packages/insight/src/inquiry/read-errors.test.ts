@@ -2,7 +2,7 @@ import { PassThrough } from "node:stream";
 import { VirtualClock } from "@sagong/base";
 import { ApiCalls } from "@sagong/client/objects";
 import { expect, it } from "vitest";
-import { readErrors } from "./read-errors.js";
+import { readErrors } from "./read-errors.ts";
 
 const MIB = 1024 * 1024;
 const SEARCH = {

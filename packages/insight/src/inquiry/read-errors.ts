@@ -3,8 +3,8 @@ import { PODS } from "@sagong/api";
 import { errorText } from "@sagong/base";
 import { type ObjectSession, splitLines } from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
-import type { LogSearch, Reply } from "../why/questions.js";
-import { ErrorTally } from "../why/logs/error-tally.js";
+import type { LogSearch, Reply } from "../why/questions.ts";
+import { ErrorTally } from "../why/logs/error-tally.ts";
 
 /** A busy node can be silent for several seconds. */
 const TIMEOUT_MS = 15_000;

@@ -1,7 +1,7 @@
 import { isApiError, PODS } from "@sagong/api";
 import { type ObjectSession, splitLines } from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
-import type { ContainerLog, LogRun } from "../why/questions.js";
+import type { ContainerLog, LogRun } from "../why/questions.ts";
 
 /**
  * Number of log lines to read. Enough for a crash with its stack traces, because the cause is above

@@ -7,7 +7,7 @@ import { toWholeUnits } from "@sagong/api/meta";
 import type { KubeletConfiguration, StatsSummary } from "@sagong/client/agent";
 import type { ApiCalls } from "@sagong/client/objects";
 import { resourcePath } from "@sagong/client/rest";
-import type { NodeHeadroom, HeadroomSignal } from "../why/questions.js";
+import type { NodeHeadroom, HeadroomSignal } from "../why/questions.ts";
 
 /** Reads the free resources. Rejects with `ApiError` if the node does not respond. */
 export async function readNodeHeadroom(calls: ApiCalls, node: string): Promise<NodeHeadroom> {

@@ -2,11 +2,11 @@
 import { PODS, type Stored } from "@sagong/api";
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
-import type { Answer } from "../why/answer.js";
-import type { Facts } from "../why/facts.js";
-import { endedWithNode, explainContainer } from "../why/pods/explain-container.js";
-import { podTemplate } from "../why/pods/pod-template.js";
-import type { Problem } from "./plan-deliveries.js";
+import type { Answer } from "../why/answer.ts";
+import type { Facts } from "../why/facts.ts";
+import { endedWithNode, explainContainer } from "../why/pods/explain-container.ts";
+import { podTemplate } from "../why/pods/pod-template.ts";
+import type { Problem } from "./plan-deliveries.ts";
 
 /** A problem lasts this long after a crash, so that a service which keeps crashing is sent once. */
 const QUIET_MS = 3_600_000;

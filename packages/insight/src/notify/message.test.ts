@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { problemAnswer } from "../why/answer.js";
-import { messageOf } from "./message.js";
+import { problemAnswer } from "../why/answer.ts";
+import { messageOf } from "./message.ts";
 
 function quote(
   log: string,

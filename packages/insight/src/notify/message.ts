@@ -2,9 +2,9 @@
 import { RELEASE } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { createSecretMask, escapeText } from "@sagong/base";
-import { AnswerMask } from "../secrets/answer-mask.js";
-import { explanationText } from "../text/explanation-text.js";
-import type { ExplainedProblem, Problem } from "./plan-deliveries.js";
+import { AnswerMask } from "../secrets/answer-mask.ts";
+import { explanationText } from "../text/explanation-text.ts";
+import type { ExplainedProblem, Problem } from "./plan-deliveries.ts";
 
 const TITLES: Readonly<Record<Problem["kind"], string>> = {
   "release-failed": "a release has failed",

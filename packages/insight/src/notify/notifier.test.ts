@@ -31,8 +31,8 @@ import { realClock } from "@sagong/base/real";
 import { ApiCalls } from "@sagong/client/objects";
 import { openPki } from "@sagong/client/pki";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { openMemoryCluster } from "../fork/memory-cluster.js";
-import { Notifier } from "./notifier.js";
+import { openMemoryCluster } from "../fork/memory-cluster.ts";
+import { Notifier } from "./notifier.ts";
 
 const namespace = "shop";
 const WEBHOOK = { namespace, name: NOTIFY_SECRET };

@@ -15,11 +15,11 @@ import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { ConnectedClient } from "@sagong/client";
 import { ApiCalls, startDeadline } from "@sagong/client/objects";
 import { RestConnection } from "@sagong/client/rest";
-import { messageOf } from "./message.js";
-import { mergeDeliveries, planDeliveries, problemId } from "./plan-deliveries.js";
-import { postMessage } from "./post-message.js";
-import { type CheckContext, readProblems, readServers } from "./read-problems.js";
-import type { Server } from "./server-problems.js";
+import { messageOf } from "./message.ts";
+import { mergeDeliveries, planDeliveries, problemId } from "./plan-deliveries.ts";
+import { postMessage } from "./post-message.ts";
+import { type CheckContext, readProblems, readServers } from "./read-problems.ts";
+import type { Server } from "./server-problems.ts";
 
 export interface NotifierDependencies extends Pick<
   ConnectedClient,

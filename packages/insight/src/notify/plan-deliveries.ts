@@ -1,6 +1,6 @@
 /** Decides which problems are sent now, and which records are still needed. Pure. */
 import type { Deliveries, Delivery } from "@sagong/api/extensions";
-import type { Answer } from "../why/answer.js";
+import type { Answer } from "../why/answer.ts";
 
 export interface Problem {
   readonly kind:

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { isLocalAddress, postMessage } from "./post-message.js";
+import { isLocalAddress, postMessage } from "./post-message.ts";
 
 const NEVER = new AbortController().signal;
 

@@ -10,14 +10,14 @@ import {
   releaseSummaryOf,
 } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
-import { healthyAnswer, nameOf, problemAnswer } from "../why/answer.js";
-import type { Facts } from "../why/facts.js";
-import { explainAcme } from "../why/network/explain-acme.js";
-import { certificateState } from "../why/network/explain-certificate.js";
-import { withBackupState } from "../why/storage/explain-backups.js";
-import { explainBadRun } from "../why/workloads/explain-job.js";
-import { findCrashes } from "./crash-problems.js";
-import type { Problem } from "./plan-deliveries.js";
+import { healthyAnswer, nameOf, problemAnswer } from "../why/answer.ts";
+import type { Facts } from "../why/facts.ts";
+import { explainAcme } from "../why/network/explain-acme.ts";
+import { certificateState } from "../why/network/explain-certificate.ts";
+import { withBackupState } from "../why/storage/explain-backups.ts";
+import { explainBadRun } from "../why/workloads/explain-job.ts";
+import { findCrashes } from "./crash-problems.ts";
+import type { Problem } from "./plan-deliveries.ts";
 
 export interface Project {
   readonly namespace: string;

@@ -3,13 +3,13 @@ import { CONFIG_MAPS, ifFound, LEASES, NODES } from "@sagong/api";
 import { ACME_SETTINGS, REAL_NODES } from "@sagong/api/extensions";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { type ApiCalls, objectEvents, startDeadline } from "@sagong/client/objects";
-import { inspectCertificate } from "../inquiry/inspect-certificate.js";
-import { readNodeHeadroom } from "../inquiry/read-node-room.js";
-import type { Question, Reply } from "../why/questions.js";
-import { gatherFacts } from "../why/gather-facts.js";
-import type { Problem } from "./plan-deliveries.js";
-import { findProjectProblems, type Project } from "./project-problems.js";
-import { findServerProblems, type Server } from "./server-problems.js";
+import { inspectCertificate } from "../inquiry/inspect-certificate.ts";
+import { readNodeHeadroom } from "../inquiry/read-node-room.ts";
+import type { Question, Reply } from "../why/questions.ts";
+import { gatherFacts } from "../why/gather-facts.ts";
+import type { Problem } from "./plan-deliveries.ts";
+import { findProjectProblems, type Project } from "./project-problems.ts";
+import { findServerProblems, type Server } from "./server-problems.ts";
 
 export interface CheckContext {
   readonly calls: ApiCalls;

@@ -1,12 +1,12 @@
 /** Finds out whether a server is lost, or its disk is filling. Pure. */
 import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
-import type { Facts } from "../why/facts.js";
-import type { NodeHeadroom } from "../why/questions.js";
-import { explainNodeReadiness } from "../why/nodes/explain-node.js";
-import { amountText } from "../why/placement/amount-text.js";
-import { nameOf, problemAnswer } from "../why/answer.js";
-import type { Problem } from "./plan-deliveries.js";
+import type { Facts } from "../why/facts.ts";
+import type { NodeHeadroom } from "../why/questions.ts";
+import { explainNodeReadiness } from "../why/nodes/explain-node.ts";
+import { amountText } from "../why/placement/amount-text.ts";
+import { nameOf, problemAnswer } from "../why/answer.ts";
+import type { Problem } from "./plan-deliveries.ts";
 
 export interface Server {
   readonly node: Stored<Node>;

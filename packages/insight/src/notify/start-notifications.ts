@@ -4,7 +4,7 @@ import { NOTIFY_SECRET } from "@sagong/api/extensions";
 import { errorText, sleep } from "@sagong/base";
 import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
-import type { Notifier, NotifierDependencies } from "./notifier.js";
+import type { Notifier, NotifierDependencies } from "./notifier.ts";
 
 const INTERVAL_MS = 10_000;
 /** Time at shutdown for recording a message that was just sent. */
@@ -23,7 +23,7 @@ export function startNotifications(
   const check = async (): Promise<void> => {
     const namespaces = webhooks.list().flatMap(({ metadata }) => metadata.namespace ?? []);
     if (namespaces.length === 0) return;
-    notifier ??= new (await import("./notifier.js")).Notifier(identity, dependencies);
+    notifier ??= new (await import("./notifier.ts")).Notifier(identity, dependencies);
     await notifier.check(namespaces);
   };
   const running = (async () => {

@@ -1,4 +1,4 @@
 /** The references of an object to other objects. Pure. */
-export type { ObjectReference } from "./object-reference.js";
-export { podSpecOf, referencesOf } from "./references-of.js";
-export { type ServiceAddress, serviceAddressesOf } from "./service-addresses.js";
+export type { ObjectReference } from "./object-reference.ts";
+export { podSpecOf, referencesOf } from "./references-of.ts";
+export { type ServiceAddress, serviceAddressesOf } from "./service-addresses.ts";

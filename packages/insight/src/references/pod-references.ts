@@ -10,7 +10,7 @@ import {
   SERVICE_ACCOUNTS,
 } from "@sagong/api";
 import type { Container, PodSpec, Volume } from "@sagong/api/gen/core-v1";
-import { type ObjectReference, referenceTo } from "./object-reference.js";
+import { type ObjectReference, referenceTo } from "./object-reference.ts";
 
 export interface FieldLocation {
   readonly namespace: string | undefined;

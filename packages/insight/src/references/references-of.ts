@@ -40,9 +40,9 @@ import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import type { ClusterRoleBinding, RoleBinding } from "@sagong/api/gen/rbac-v1";
 import { API_SERVICES } from "@sagong/api/kinds";
-import { type ObjectReference, referenceTo } from "./object-reference.js";
-import { type FieldLocation, podReferences } from "./pod-references.js";
-import { WEBHOOK_CONFIGURATIONS } from "./webhook-resources.js";
+import { type ObjectReference, referenceTo } from "./object-reference.ts";
+import { type FieldLocation, podReferences } from "./pod-references.ts";
+import { WEBHOOK_CONFIGURATIONS } from "./webhook-resources.ts";
 
 type References = readonly ObjectReference[];
 /** Returns the location of a field of the object. */

@@ -3,7 +3,7 @@ import { ApiError } from "@sagong/api";
 import { RELEASE } from "@sagong/api/extensions";
 import type { ApiCalls } from "@sagong/client/objects";
 import { expect, it } from "vitest";
-import { AnswerMask } from "./answer-mask.js";
+import { AnswerMask } from "./answer-mask.ts";
 
 const secret = (stringData: Record<string, string>) => ({
   kind: "Secret",

@@ -16,11 +16,11 @@ import { writeJson } from "@sagong/api/codec";
 import type { Pod, Secret } from "@sagong/api/gen/core-v1";
 import { createSecretMask, isRecord } from "@sagong/base";
 import type { ApiCalls } from "@sagong/client/objects";
-import { referencesOf } from "../references/references-of.js";
-import type { Answer } from "../why/answer.js";
-import { CredentialFilter, outsidePlaceholders, PLACEHOLDER } from "./credential-filter.js";
-import { releasedSecretsOf } from "./released-secrets.js";
-import { entriesOfSecret, SecretValues, withoutScriptWords } from "./secret-values.js";
+import { referencesOf } from "../references/references-of.ts";
+import type { Answer } from "../why/answer.ts";
+import { CredentialFilter, outsidePlaceholders, PLACEHOLDER } from "./credential-filter.ts";
+import { releasedSecretsOf } from "./released-secrets.ts";
+import { entriesOfSecret, SecretValues, withoutScriptWords } from "./secret-values.ts";
 
 const QUOTING_FIELDS = new Set([
   "error",

@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib";
 import { expect, it } from "vitest";
-import { CredentialFilter } from "./credential-filter.js";
+import { CredentialFilter } from "./credential-filter.ts";
 
 const KUBECONFIG = "kind: Config\nusers:\n- user: { exec: { args: [canary] } }";
 const hide = (value: unknown): string =>

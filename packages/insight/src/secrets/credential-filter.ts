@@ -5,7 +5,7 @@
 import { HIDDEN, hideSecretValues } from "@sagong/api";
 import { isRecord } from "@sagong/base";
 import { LAST_APPLIED } from "@sagong/client/objects";
-import { hasCredentialWord, withholdLines } from "./withhold-lines.js";
+import { hasCredentialWord, withholdLines } from "./withhold-lines.ts";
 
 export const PLACEHOLDER: RegExp = /\*\*\*hidden-\d+\*\*\*/g;
 

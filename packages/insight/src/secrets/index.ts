@@ -1,3 +1,3 @@
 /** Hides the values of Secrets, and other credentials, in reports. */
-export { AnswerMask } from "./answer-mask.js";
-export { PLACEHOLDER } from "./credential-filter.js";
+export { AnswerMask } from "./answer-mask.ts";
+export { PLACEHOLDER } from "./credential-filter.ts";

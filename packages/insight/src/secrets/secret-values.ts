@@ -4,7 +4,7 @@
  */
 import { isSecret, type KubeObject } from "@sagong/api";
 import type { Secret } from "@sagong/api/gen/core-v1";
-import { hasCredentialWord } from "./withhold-lines.js";
+import { hasCredentialWord } from "./withhold-lines.ts";
 
 const MIN_LENGTH = 4;
 /** Not searched, unless the key is a word for a credential. */

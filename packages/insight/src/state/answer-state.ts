@@ -1,6 +1,6 @@
 /** Derives the state of an object from the answer of `why`. Pure. */
-import { type Answer, isChange } from "../why/answer.js";
-import type { ObjectState } from "./row-state.js";
+import { type Answer, isChange } from "../why/answer.ts";
+import type { ObjectState } from "./row-state.ts";
 
 /** Corrects the state of a row by the answer about its object. */
 export function withAnswer(

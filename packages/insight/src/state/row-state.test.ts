@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { stateOfRow } from "./row-state.js";
+import { stateOfRow } from "./row-state.ts";
 
 it.each([
   [{ Ready: "1/1", Status: "Running" }, "healthy"],

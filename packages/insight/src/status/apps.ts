@@ -6,12 +6,12 @@ import type { HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { findInternalAnnotation } from "@sagong/api/kinds";
 import { compareText } from "@sagong/base";
-import { type ObjectState, stateRank } from "../state/row-state.js";
-import type { AnswerSubject } from "../why/answer.js";
-import { ingressUrl, type LocalPorts } from "./ingress-urls.js";
-import { stateOf } from "./object-state.js";
-import type { ProjectRelease } from "./releases.js";
-import { verdictKey, type Verdicts } from "./verdicts.js";
+import { type ObjectState, stateRank } from "../state/row-state.ts";
+import type { AnswerSubject } from "../why/answer.ts";
+import { ingressUrl, type LocalPorts } from "./ingress-urls.ts";
+import { stateOf } from "./object-state.ts";
+import type { ProjectRelease } from "./releases.ts";
+import { verdictKey, type Verdicts } from "./verdicts.ts";
 
 /** The objects of a namespace, or those of one Helm release in it. */
 export interface App {

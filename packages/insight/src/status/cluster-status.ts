@@ -11,18 +11,18 @@ import {
   SERVICES,
   STATEFUL_SETS,
 } from "@sagong/api";
-import type { InquirySession } from "../inquiry/inquiry-session.js";
-import { isTransient } from "../state/answer-state.js";
-import { isUnhealthy, type ObjectState } from "../state/row-state.js";
-import type { Answer } from "../why/answer.js";
-import { type App, groupApps } from "./apps.js";
-import { groupIncidents, type Incident } from "./incidents.js";
-import { readLocalPorts } from "./ingress-urls.js";
-import { stateOf } from "./object-state.js";
-import { listVisible } from "./partial-survey.js";
-import { surveyCluster, type SurveyQuery } from "./survey.js";
-import { collectVerdicts, type Verdicts } from "./verdicts.js";
-import { findDoubts, NOT_EXAMINED } from "../why/remarks.js";
+import type { InquirySession } from "../inquiry/inquiry-session.ts";
+import { isTransient } from "../state/answer-state.ts";
+import { isUnhealthy, type ObjectState } from "../state/row-state.ts";
+import type { Answer } from "../why/answer.ts";
+import { type App, groupApps } from "./apps.ts";
+import { groupIncidents, type Incident } from "./incidents.ts";
+import { readLocalPorts } from "./ingress-urls.ts";
+import { stateOf } from "./object-state.ts";
+import { listVisible } from "./partial-survey.ts";
+import { surveyCluster, type SurveyQuery } from "./survey.ts";
+import { collectVerdicts, type Verdicts } from "./verdicts.ts";
+import { findDoubts, NOT_EXAMINED } from "../why/remarks.ts";
 
 export interface ClusterStatus {
   /** Undefined for the whole cluster. */

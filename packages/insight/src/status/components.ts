@@ -1,7 +1,7 @@
 /** The parts of the control plane that do not work, such as a full store or a silent member. */
 import { isApiError } from "@sagong/api";
 import type { ObjectSession } from "@sagong/client/objects";
-import { type Answer, problemAnswer } from "../why/answer.js";
+import { type Answer, problemAnswer } from "../why/answer.ts";
 
 interface ComponentStatusList {
   readonly items: readonly {

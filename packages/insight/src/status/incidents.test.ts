@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { Answer } from "../why/answer.js";
-import { groupIncidents } from "./incidents.js";
-import { collectVerdicts } from "./verdicts.js";
+import type { Answer } from "../why/answer.ts";
+import { groupIncidents } from "./incidents.ts";
+import { collectVerdicts } from "./verdicts.ts";
 
 function problem(about: string, more: Partial<Answer> = {}): Answer {
   const [kind = "", name = ""] = about.split("/");

@@ -1,7 +1,7 @@
 /** Groups problems by their cause, so that one mistake is reported once. Pure. */
-import { isTransient } from "../state/answer-state.js";
-import { allHelp, type Answer, isChange } from "../why/answer.js";
-import { isObstacle, placementCause } from "./placement-cause.js";
+import { isTransient } from "../state/answer-state.ts";
+import { allHelp, type Answer, isChange } from "../why/answer.ts";
+import { isObstacle, placementCause } from "./placement-cause.ts";
 
 export interface Incident {
   /** The deepest problem. Its own causes are details, and the changes that preceded it. */

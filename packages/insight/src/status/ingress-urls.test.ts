@@ -1,7 +1,7 @@
 import { SERVICE_LABEL } from "@sagong/api/kinds";
 import type { ObjectSession } from "@sagong/client/objects";
 import { expect, it } from "vitest";
-import { ingressUrl, readLocalPorts } from "./ingress-urls.js";
+import { ingressUrl, readLocalPorts } from "./ingress-urls.ts";
 
 const SLICE = {
   metadata: { labels: { [SERVICE_LABEL]: "sagong-ingress" } },

@@ -4,8 +4,8 @@ import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { SERVICE_LABEL } from "@sagong/api/kinds";
 import { browserPortOf } from "@sagong/base";
 import type { ObjectSession } from "@sagong/client/objects";
-import { SAGONG_INGRESS } from "../why/services/blocked-connections.js";
-import { listVisible } from "./partial-survey.js";
+import { SAGONG_INGRESS } from "../why/services/blocked-connections.ts";
+import { listVisible } from "./partial-survey.ts";
 
 /** The ports of Sagong's ingress at localhost, by scheme. */
 export type LocalPorts = ReadonlyMap<string | undefined, number | undefined>;

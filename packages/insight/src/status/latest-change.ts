@@ -2,8 +2,8 @@
 import type { Resource } from "@sagong/api";
 import { SERVICE_REVISION, TEMPLATE_DIGEST } from "@sagong/api/extensions";
 import { fieldChangeText } from "@sagong/api/patch";
-import type { AnswerSubject, ChangeSource } from "../why/answer.js";
-import type { PastChange } from "../why/questions.js";
+import type { AnswerSubject, ChangeSource } from "../why/answer.ts";
+import type { PastChange } from "../why/questions.ts";
 
 export interface LatestChange {
   readonly subject: AnswerSubject;

@@ -2,7 +2,7 @@ import { DEPLOYMENTS, NAMESPACES } from "@sagong/api";
 import { EXPIRE_IMAGES, KEPT_IMAGES, TEMPLATE_DIGEST } from "@sagong/api/extensions";
 import type { ObjectSession } from "@sagong/client/objects";
 import { expect, it } from "vitest";
-import { readLatestChanges } from "./latest-changes.js";
+import { readLatestChanges } from "./latest-changes.ts";
 
 function released(image: string): object {
   const metadata = { annotations: { [TEMPLATE_DIGEST]: `digest-${image}` } };

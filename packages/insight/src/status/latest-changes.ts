@@ -7,10 +7,10 @@ import {
   type RecentChange,
   readRecentChanges,
 } from "@sagong/client/objects";
-import { type ProjectRelease, readReleases } from "./releases.js";
-import { Inquiry } from "../inquiry/inquiry.js";
-import { type ChangesQuery, changeText, type LatestChange } from "./latest-change.js";
-import { traceLatestChanges } from "./trace-latest-changes.js";
+import { type ProjectRelease, readReleases } from "./releases.ts";
+import { Inquiry } from "../inquiry/inquiry.ts";
+import { type ChangesQuery, changeText, type LatestChange } from "./latest-change.ts";
+import { traceLatestChanges } from "./trace-latest-changes.ts";
 
 /** Number of changes that are read if there are releases, each of which has several. */
 const RELEASE_CHANGES_MAX = 100;

@@ -2,9 +2,9 @@
 import type { KubeObject } from "@sagong/api";
 import { BUILT_IN_KINDS } from "@sagong/api/kinds";
 import { isRecord } from "@sagong/base";
-import { withAnswer } from "../state/answer-state.js";
-import { type ObjectState, stateOfRow } from "../state/row-state.js";
-import type { Answer } from "../why/answer.js";
+import { withAnswer } from "../state/answer-state.ts";
+import { type ObjectState, stateOfRow } from "../state/row-state.ts";
+import type { Answer } from "../why/answer.ts";
 
 /** Conditions that limit a node although it is ready. Its row does not show them. */
 const PRESSURES: ReadonlySet<unknown> = new Set(["DiskPressure", "MemoryPressure", "PIDPressure"]);

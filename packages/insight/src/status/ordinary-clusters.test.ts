@@ -13,13 +13,13 @@ import {
   STATEFUL_SETS,
 } from "@sagong/api";
 import { expect, it } from "vitest";
-import { explainAll } from "../why/explain-all.js";
-import type { Reply } from "../why/questions.js";
-import { CRASHING, NODE, object, READY } from "../why/testing/given-objects.js";
-import { service, shop, type ShopChanges, workload } from "../why/testing/given-shop.js";
-import { explainFirstObject, judgeCluster, NOW } from "../why/testing/why-of.js";
-import { groupIncidents } from "./incidents.js";
-import { stateOf } from "./object-state.js";
+import { explainAll } from "../why/explain-all.ts";
+import type { Reply } from "../why/questions.ts";
+import { CRASHING, NODE, object, READY } from "../why/testing/given-objects.ts";
+import { service, shop, type ShopChanges, workload } from "../why/testing/given-shop.ts";
+import { explainFirstObject, judgeCluster, NOW } from "../why/testing/why-of.ts";
+import { groupIncidents } from "./incidents.ts";
+import { stateOf } from "./object-state.ts";
 
 const ago = (seconds: number): string => new Date(Date.parse(NOW) - seconds * 1_000).toISOString();
 const WEEK = 7 * 86_400;

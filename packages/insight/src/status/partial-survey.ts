@@ -14,11 +14,11 @@ import {
   type Stored,
 } from "@sagong/api";
 import type { ObjectSession } from "@sagong/client/objects";
-import { Inquiry } from "../inquiry/inquiry.js";
-import type { InquirySession } from "../inquiry/inquiry-session.js";
-import { isUnhealthy, stateRank } from "../state/row-state.js";
-import type { Answer } from "../why/answer.js";
-import { stateOf } from "./object-state.js";
+import { Inquiry } from "../inquiry/inquiry.ts";
+import type { InquirySession } from "../inquiry/inquiry-session.ts";
+import { isUnhealthy, stateRank } from "../state/row-state.ts";
+import type { Answer } from "../why/answer.ts";
+import { stateOf } from "./object-state.ts";
 
 /** In a large cluster, only these kinds are checked. Causes come before their effects. */
 const MAIN_KINDS: readonly Resource[] = [

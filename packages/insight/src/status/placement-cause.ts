@@ -1,6 +1,6 @@
 /** Reduces the obstacles of a waiting pod to one cause, so that the pod gives one incident. Pure. */
-import { type Answer, withCauses } from "../why/answer.js";
-import type { NodeFit } from "../why/placement/check-placement.js";
+import { type Answer, withCauses } from "../why/answer.ts";
+import type { NodeFit } from "../why/placement/check-placement.ts";
 
 /** Whether the answer repeats the obstacle of a node. */
 export function isObstacle({ text }: Answer, nodes: readonly NodeFit[]): boolean {

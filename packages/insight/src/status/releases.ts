@@ -2,7 +2,7 @@
 import { isApiError, SECRETS } from "@sagong/api";
 import { RELEASE, type ReleaseSummary, releaseSummaryOf } from "@sagong/api/extensions";
 import type { ObjectSession } from "@sagong/client/objects";
-import type { Answer } from "../why/answer.js";
+import type { Answer } from "../why/answer.ts";
 
 export interface ProjectRelease extends ReleaseSummary {
   readonly namespace: string;

@@ -2,11 +2,11 @@
 import { isApiError, NAMESPACES, PODS } from "@sagong/api";
 import type { ObjectSession } from "@sagong/client/objects";
 import { resourcePath } from "@sagong/client/rest";
-import { Inquiry } from "../inquiry/inquiry.js";
-import type { InquirySession } from "../inquiry/inquiry-session.js";
-import type { Answer } from "../why/answer.js";
-import { explainComponents } from "./components.js";
-import { explainFailedReleases, type ProjectRelease, readReleases } from "./releases.js";
+import { Inquiry } from "../inquiry/inquiry.ts";
+import type { InquirySession } from "../inquiry/inquiry-session.ts";
+import type { Answer } from "../why/answer.ts";
+import { explainComponents } from "./components.ts";
+import { explainFailedReleases, type ProjectRelease, readReleases } from "./releases.ts";
 
 export interface SurveyQuery {
   /** Default: the whole cluster, or the session's namespace if the user may read no more. */
@@ -50,7 +50,7 @@ export async function surveyCluster(session: InquirySession, query: SurveyQuery)
     isComplete
       ? new Inquiry(session, { searchesLogs: query.notesChanges ?? false }).explainAll(namespace)
       : // Loaded on demand, because it needs the rules of all kinds.
-        import("./partial-survey.js").then(({ explainUnhealthy }) =>
+        import("./partial-survey.ts").then(({ explainUnhealthy }) =>
           explainUnhealthy(session, { namespace, pods, checkWanted }),
         ),
   ]);

@@ -15,15 +15,15 @@ import {
   STATEFUL_SETS,
   type Stored,
 } from "@sagong/api";
-import { formatList } from "../why/answer.js";
-import { fieldOwnersOf } from "../why/changes/field-writes.js";
-import { helmRevisionsOf } from "../why/changes/helm-revisions.js";
-import { traceChanges, UNKNOWN_AUTHOR } from "../why/changes/traced-changes.js";
-import type { Facts } from "../why/facts.js";
-import type { PastChange } from "../why/questions.js";
-import { AUTOSCALER_STATUS } from "../why/owners/node-autoscaler.js";
-import { subjectOf } from "../why/subjects.js";
-import { type ChangesQuery, changeText, type LatestChange } from "./latest-change.js";
+import { formatList } from "../why/answer.ts";
+import { fieldOwnersOf } from "../why/changes/field-writes.ts";
+import { helmRevisionsOf } from "../why/changes/helm-revisions.ts";
+import { traceChanges, UNKNOWN_AUTHOR } from "../why/changes/traced-changes.ts";
+import type { Facts } from "../why/facts.ts";
+import type { PastChange } from "../why/questions.ts";
+import { AUTOSCALER_STATUS } from "../why/owners/node-autoscaler.ts";
+import { subjectOf } from "../why/subjects.ts";
+import { type ChangesQuery, changeText, type LatestChange } from "./latest-change.ts";
 
 const RESOURCES: readonly Resource[] = [
   DEPLOYMENTS,

@@ -1,7 +1,7 @@
 /** The states that the answers of `why` give to objects. Pure. */
-import { withAnswer } from "../state/answer-state.js";
-import type { ObjectState } from "../state/row-state.js";
-import { type Answer, type AnswerSubject, isChange } from "../why/answer.js";
+import { withAnswer } from "../state/answer-state.ts";
+import type { ObjectState } from "../state/row-state.ts";
+import { type Answer, type AnswerSubject, isChange } from "../why/answer.ts";
 
 /** The states of objects with problems: by type, and then by `namespace/name`. */
 export type Verdicts = ReadonlyMap<string, ReadonlyMap<string, ObjectState>>;

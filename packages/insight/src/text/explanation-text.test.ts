@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { explanationText } from "./explanation-text.js";
+import { explanationText } from "./explanation-text.ts";
 
 it("explanationText() rewrites its own lines, but no quoted log", () => {
   const answer = {

@@ -4,12 +4,12 @@
  */
 import { escapeLine } from "@sagong/base";
 import { formatTable, PLAIN, rewriteCommandHints, type Style } from "@sagong/base/terminal";
-import { withAnswer } from "../state/answer-state.js";
-import type { Incident } from "../status/incidents.js";
-import { allHelp, type Answer, isChange } from "../why/answer.js";
-import type { NodeFit } from "../why/placement/check-placement.js";
-import { styleState } from "./style-state.js";
-import { managerText } from "../why/owners/manager-of.js";
+import { withAnswer } from "../state/answer-state.ts";
+import type { Incident } from "../status/incidents.ts";
+import { allHelp, type Answer, isChange } from "../why/answer.ts";
+import type { NodeFit } from "../why/placement/check-placement.ts";
+import { styleState } from "./style-state.ts";
+import { managerText } from "../why/owners/manager-of.ts";
 
 const INDENT = "  ";
 const MAX_AFFECTED = 10;

@@ -5,5 +5,5 @@ export {
   incidentText,
   styleCommand,
   withOwnNamespace,
-} from "./explanation-text.js";
-export { styleState, styleStatusWord } from "./style-state.js";
+} from "./explanation-text.ts";
+export { styleState, styleStatusWord } from "./style-state.ts";

@@ -1,5 +1,5 @@
 import type { Style, StyleName } from "@sagong/base/terminal";
-import { type ObjectState, stateOfRow } from "../state/row-state.js";
+import { type ObjectState, stateOfRow } from "../state/row-state.ts";
 
 const STYLES: Readonly<Record<ObjectState, StyleName>> = {
   healthy: "good",

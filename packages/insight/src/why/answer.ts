@@ -3,8 +3,8 @@
  * the causes.
  */
 import type { KubeObject, Stored } from "@sagong/api";
-import type { NodeFit } from "./placement/check-placement.js";
-import type { Manager } from "./owners/manager-of.js";
+import type { NodeFit } from "./placement/check-placement.ts";
+import type { Manager } from "./owners/manager-of.ts";
 
 export interface Answer {
   /**

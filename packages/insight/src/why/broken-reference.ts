@@ -12,13 +12,13 @@ import {
 } from "@sagong/api";
 import type { ConfigMap, Service } from "@sagong/api/gen/core-v1";
 import { quoteIfNeeded } from "@sagong/base";
-import type { ObjectReference } from "../references/object-reference.js";
-import { type Answer, problemAnswer } from "./answer.js";
-import type { Facts } from "./facts.js";
-import type { PastChange } from "./questions.js";
-import { agoText } from "./moment-text.js";
-import { nameHints } from "./name-hints.js";
-import { lostServiceHelp } from "./services/lost-service-help.js";
+import type { ObjectReference } from "../references/object-reference.ts";
+import { type Answer, problemAnswer } from "./answer.ts";
+import type { Facts } from "./facts.ts";
+import type { PastChange } from "./questions.ts";
+import { agoText } from "./moment-text.ts";
+import { nameHints } from "./name-hints.ts";
+import { lostServiceHelp } from "./services/lost-service-help.ts";
 
 export interface Referrer {
   readonly about: string;

@@ -18,12 +18,12 @@ import {
   EVENTS,
 } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.js";
-import { allHelp, type Answer, firstCause } from "./answer.js";
-import { explain } from "./explain.js";
-import { explainAll } from "./explain-all.js";
-import type { Reply } from "./questions.js";
-import { object, READY, sentencesOf } from "./testing/given-objects.js";
+import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.ts";
+import { allHelp, type Answer, firstCause } from "./answer.ts";
+import { explain } from "./explain.ts";
+import { explainAll } from "./explain-all.ts";
+import type { Reply } from "./questions.ts";
+import { object, READY, sentencesOf } from "./testing/given-objects.ts";
 import {
   configMap,
   DB_SPEC,
@@ -34,8 +34,8 @@ import {
   type ShopChanges,
   WEB_SPEC,
   workload,
-} from "./testing/given-shop.js";
-import { judgeCluster } from "./testing/why-of.js";
+} from "./testing/given-shop.ts";
+import { judgeCluster } from "./testing/why-of.ts";
 
 function problemsOf(changes: ShopChanges): readonly Answer[] {
   return judgeCluster(shop(changes), (facts) => explainAll(facts, undefined)).filter(

@@ -31,12 +31,12 @@ import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { API_SERVICES } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
-import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.js";
-import { type Answer, formatList, healthyAnswer, nameOf, withNamespace } from "./answer.js";
-import { explain } from "./explain.js";
-import type { Facts } from "./facts.js";
-import { agoText } from "./moment-text.js";
-import { subjectOf } from "./subjects.js";
+import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.ts";
+import { type Answer, formatList, healthyAnswer, nameOf, withNamespace } from "./answer.ts";
+import { explain } from "./explain.ts";
+import type { Facts } from "./facts.ts";
+import { agoText } from "./moment-text.ts";
+import { subjectOf } from "./subjects.ts";
 
 /** After this time, a job or pod that has failed is only a remark. */
 const FAILURE_SHOWN_MS = 24 * 3_600_000;

@@ -3,9 +3,9 @@ import { type KubeObject, PODS, REPLICA_SETS, type Resource } from "@sagong/api"
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import { ageOf } from "@sagong/api/meta";
 import { quoteIfNeeded } from "@sagong/base";
-import { withNamespace, type Answer, problemAnswer } from "./answer.js";
-import type { Facts } from "./facts.js";
-import { transientFor } from "./unobserved-change.js";
+import { withNamespace, type Answer, problemAnswer } from "./answer.ts";
+import type { Facts } from "./facts.ts";
+import { transientFor } from "./unobserved-change.ts";
 
 interface Finalizer {
   /** The component that removes the finalizer. */

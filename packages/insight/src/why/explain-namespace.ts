@@ -6,12 +6,12 @@ import { qualifiedResource, type Resource, type Stored } from "@sagong/api";
 import type { Namespace, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
 import { formatCount } from "@sagong/base";
-import { type Answer, nameOf, problemAnswer, healthyAnswer } from "./answer.js";
-import { CLEANUP_MS, explainFinalizers } from "./explain-deletion.js";
-import type { Facts } from "./facts.js";
-import { explainPod } from "./pods/explain-pod.js";
-import { mergeSimilarAnswers } from "./similar-answers.js";
-import { transientFor } from "./unobserved-change.js";
+import { type Answer, nameOf, problemAnswer, healthyAnswer } from "./answer.ts";
+import { CLEANUP_MS, explainFinalizers } from "./explain-deletion.ts";
+import type { Facts } from "./facts.ts";
+import { explainPod } from "./pods/explain-pod.ts";
+import { mergeSimilarAnswers } from "./similar-answers.ts";
+import { transientFor } from "./unobserved-change.ts";
 
 /** Resources that never delay the deletion of a namespace. */
 const PASSING = ["events", "events.events.k8s.io", "endpoints"];

@@ -5,10 +5,10 @@
 import { isCustomResource, type KubeObject, type Resource, type Stored } from "@sagong/api";
 import type { Condition } from "@sagong/api/gen/meta-v1";
 import { isRecord } from "@sagong/base";
-import { type Answer, nameOf, problemAnswer, healthyAnswer } from "./answer.js";
-import { explainFinalizers } from "./explain-deletion.js";
-import type { Facts } from "./facts.js";
-import { explainUnobservedGeneration } from "./unobserved-change.js";
+import { type Answer, nameOf, problemAnswer, healthyAnswer } from "./answer.ts";
+import { explainFinalizers } from "./explain-deletion.ts";
+import type { Facts } from "./facts.ts";
+import { explainUnobservedGeneration } from "./unobserved-change.ts";
 
 /** Common conditions that are True for a healthy object. */
 const POSITIVE = ["Ready", "Available", "Established", "Complete", "Synced", "Healthy"];

@@ -8,9 +8,9 @@ import {
   SERVICES,
 } from "@sagong/api";
 import { expect, it } from "vitest";
-import { type Answer, firstCause } from "./answer.js";
-import { explainUrl } from "./explain-url.js";
-import { CRASHING, object, sentencesOf } from "./testing/given-objects.js";
+import { type Answer, firstCause } from "./answer.ts";
+import { explainUrl } from "./explain-url.ts";
+import { CRASHING, object, sentencesOf } from "./testing/given-objects.ts";
 import {
   certificate,
   pastChange,
@@ -20,8 +20,8 @@ import {
   type ShopChanges,
   systemEndpoint,
   workload,
-} from "./testing/given-shop.js";
-import { judgeCluster } from "./testing/why-of.js";
+} from "./testing/given-shop.ts";
+import { judgeCluster } from "./testing/why-of.ts";
 
 function follow(text: string, changes: ShopChanges = {}): Answer {
   const { protocol, hostname: host, port, pathname: path } = new URL(text);

@@ -7,22 +7,22 @@ import {
   intersectHostnames,
   type PatternCompiler,
 } from "@sagong/network/ingress/routes";
-import { parseServiceHost } from "../references/service-addresses.js";
-import { type Answer, formatList, problemAnswer } from "./answer.js";
-import type { Facts } from "./facts.js";
-import { withFieldChanges } from "./field-change.js";
-import { coversHost } from "./network/explain-certificate.js";
-import { controllerOf } from "./network/explain-ingress.js";
+import { parseServiceHost } from "../references/service-addresses.ts";
+import { type Answer, formatList, problemAnswer } from "./answer.ts";
+import type { Facts } from "./facts.ts";
+import { withFieldChanges } from "./field-change.ts";
+import { coversHost } from "./network/explain-certificate.ts";
+import { controllerOf } from "./network/explain-ingress.ts";
 import {
   findRule,
   hostsOf,
   readRoutingObjects,
   type RoutingObjects,
-} from "./network/find-route.js";
-import { followFromInside, type ServiceRequest } from "./network/follow-from-inside.js";
-import { followFromOutside } from "./network/follow-from-outside.js";
-import { findNode, followPort } from "./network/follow-port.js";
-import { explainLostRule } from "./network/lost-rule.js";
+} from "./network/find-route.ts";
+import { followFromInside, type ServiceRequest } from "./network/follow-from-inside.ts";
+import { followFromOutside } from "./network/follow-from-outside.ts";
+import { findNode, followPort } from "./network/follow-port.ts";
+import { explainLostRule } from "./network/lost-rule.ts";
 
 export interface UrlQuestion {
   /** The URL as the answer shows it. */

@@ -27,8 +27,8 @@ import {
   ownerMetadata,
   pod,
   sentencesOf,
-} from "./testing/given-objects.js";
-import { explainFirstObject } from "./testing/why-of.js";
+} from "./testing/given-objects.ts";
+import { explainFirstObject } from "./testing/why-of.ts";
 
 const MIB = 2 ** 20;
 const GIB = 2 ** 30;

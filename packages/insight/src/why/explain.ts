@@ -33,43 +33,43 @@ import {
   type Stored,
   VOLUME_SNAPSHOTS,
 } from "@sagong/api";
-import { type Answer, nameOf } from "./answer.js";
-import { explainAutoscaler } from "./workloads/explain-autoscaler.js";
-import { explainBudget } from "./workloads/explain-budget.js";
-import { explainClaim } from "./storage/explain-claim.js";
-import { explainGateway, explainHttpRoute } from "./network/explain-gateway.js";
-import { explainIngress } from "./network/explain-ingress.js";
-import { explainNamespace } from "./explain-namespace.js";
-import { explainNode } from "./nodes/explain-node.js";
-import { explainOther } from "./explain-other.js";
-import { explainPolicy } from "./services/explain-policy.js";
-import { explainService } from "./network/explain-service.js";
-import { explainSnapshot } from "./storage/explain-snapshot.js";
-import type { Facts } from "./facts.js";
-import { withFieldChanges } from "./field-change.js";
-import { createLookup } from "./object-index.js";
-import { explainPod } from "./pods/explain-pod.js";
-import { mergeSimilarAnswers } from "./similar-answers.js";
-import { subjectOf, withSubjects } from "./subjects.js";
-import { explainDaemonSet } from "./workloads/explain-daemon-set.js";
-import { explainCronJob, explainJob } from "./workloads/explain-job.js";
+import { type Answer, nameOf } from "./answer.ts";
+import { explainAutoscaler } from "./workloads/explain-autoscaler.ts";
+import { explainBudget } from "./workloads/explain-budget.ts";
+import { explainClaim } from "./storage/explain-claim.ts";
+import { explainGateway, explainHttpRoute } from "./network/explain-gateway.ts";
+import { explainIngress } from "./network/explain-ingress.ts";
+import { explainNamespace } from "./explain-namespace.ts";
+import { explainNode } from "./nodes/explain-node.ts";
+import { explainOther } from "./explain-other.ts";
+import { explainPolicy } from "./services/explain-policy.ts";
+import { explainService } from "./network/explain-service.ts";
+import { explainSnapshot } from "./storage/explain-snapshot.ts";
+import type { Facts } from "./facts.ts";
+import { withFieldChanges } from "./field-change.ts";
+import { createLookup } from "./object-index.ts";
+import { explainPod } from "./pods/explain-pod.ts";
+import { mergeSimilarAnswers } from "./similar-answers.ts";
+import { subjectOf, withSubjects } from "./subjects.ts";
+import { explainDaemonSet } from "./workloads/explain-daemon-set.ts";
+import { explainCronJob, explainJob } from "./workloads/explain-job.ts";
 import {
   explainDeployment,
   explainReplicaSet,
   explainStatefulSet,
-} from "./workloads/explain-replicas.js";
+} from "./workloads/explain-replicas.ts";
 import { API_SERVICES } from "@sagong/api/kinds";
-import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.js";
-import { explainBinding } from "./access/explain-binding.js";
-import { explainApiServiceCall, explainWebhooks } from "./access/explain-webhooks.js";
-import { certificateState } from "./network/explain-certificate.js";
-import { explainQuota } from "./workloads/explain-quota.js";
-import { explainPodProblems } from "./workloads/owned-pods.js";
-import { explainWithoutPods } from "./workloads/explain-without-pods.js";
-import { withManager } from "./owners/with-manager.js";
-import { podTemplate } from "./pods/pod-template.js";
-import { explainAccount } from "./access/explain-account.js";
-import { withLoggedErrors } from "./search-logs.js";
+import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.ts";
+import { explainBinding } from "./access/explain-binding.ts";
+import { explainApiServiceCall, explainWebhooks } from "./access/explain-webhooks.ts";
+import { certificateState } from "./network/explain-certificate.ts";
+import { explainQuota } from "./workloads/explain-quota.ts";
+import { explainPodProblems } from "./workloads/owned-pods.ts";
+import { explainWithoutPods } from "./workloads/explain-without-pods.ts";
+import { withManager } from "./owners/with-manager.ts";
+import { podTemplate } from "./pods/pod-template.ts";
+import { explainAccount } from "./access/explain-account.ts";
+import { withLoggedErrors } from "./search-logs.ts";
 
 type Explain<Result = Answer> = (facts: Facts, object: Stored) => Result;
 

@@ -24,8 +24,8 @@ import {
   inNamespace,
   selectByLabels,
   withName,
-} from "./object-index.js";
-import type { LoggedError } from "./logs/error-tally.js";
+} from "./object-index.ts";
+import type { LoggedError } from "./logs/error-tally.ts";
 import {
   type ContainerLog,
   type Listener,
@@ -39,7 +39,7 @@ import {
   questionKey,
   questionText,
   type Reply,
-} from "./questions.js";
+} from "./questions.ts";
 
 export interface CertificateDetails {
   /** Subject alternative names. Clients accept the certificate only for these. */

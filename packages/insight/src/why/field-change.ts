@@ -1,9 +1,9 @@
 /** Finds the change that gave a faulty field its value, so that the user can undo it. Pure. */
 import { PODS, qualifiedResource } from "@sagong/api";
-import type { Answer } from "./answer.js";
-import type { Facts } from "./facts.js";
-import { latestChange } from "./pods/recent-change.js";
-import { knownChanges } from "./changes/traced-changes.js";
+import type { Answer } from "./answer.ts";
+import type { Facts } from "./facts.ts";
+import { latestChange } from "./pods/recent-change.ts";
+import { knownChanges } from "./changes/traced-changes.ts";
 
 /** An object that was changed earlier has probably worked since, and something else broke it. */
 const RECENT_MS = 24 * 3_600_000;

@@ -1,12 +1,12 @@
 /** Failures whose most visible symptom is not their cause, with the messages of Kubernetes' kubelet. */
 import { EVENTS, type KubeObject, NODES, PODS, SECRETS } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { groupIncidents } from "../status/incidents.js";
-import { firstCause } from "./answer.js";
-import { explainAll } from "./explain-all.js";
-import { CRASHING, NODE, object } from "./testing/given-objects.js";
-import { service, shop, type ShopChanges, WEB_SPEC, workload } from "./testing/given-shop.js";
-import { judgeCluster, NOW } from "./testing/why-of.js";
+import { groupIncidents } from "../status/incidents.ts";
+import { firstCause } from "./answer.ts";
+import { explainAll } from "./explain-all.ts";
+import { CRASHING, NODE, object } from "./testing/given-objects.ts";
+import { service, shop, type ShopChanges, WEB_SPEC, workload } from "./testing/given-shop.ts";
+import { judgeCluster, NOW } from "./testing/why-of.ts";
 
 function incidentsOf(objects: readonly KubeObject[], more: ShopChanges = {}) {
   // Only Sagong's nodes report listeners.

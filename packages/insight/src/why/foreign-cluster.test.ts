@@ -1,15 +1,15 @@
 /** Owners, node autoscalers and refused reads. The marks and events are those in each tool's source. */
 import * as api from "@sagong/api";
 import { expect, it } from "vitest";
-import { isTransient } from "../state/answer-state.js";
-import { allHelp } from "./answer.js";
-import { explainAll } from "./explain-all.js";
-import { explain } from "./explain.js";
-import type { Reply } from "./questions.js";
-import { managerOf, managerText } from "./owners/manager-of.js";
-import { NODE, object, ownerMetadata } from "./testing/given-objects.js";
-import { shop } from "./testing/given-shop.js";
-import { explainFirstObject, judgeCluster, NOW } from "./testing/why-of.js";
+import { isTransient } from "../state/answer-state.ts";
+import { allHelp } from "./answer.ts";
+import { explainAll } from "./explain-all.ts";
+import { explain } from "./explain.ts";
+import type { Reply } from "./questions.ts";
+import { managerOf, managerText } from "./owners/manager-of.ts";
+import { NODE, object, ownerMetadata } from "./testing/given-objects.ts";
+import { shop } from "./testing/given-shop.ts";
+import { explainFirstObject, judgeCluster, NOW } from "./testing/why-of.ts";
 
 const tracked = (id: string) => ({ annotations: { "argocd.argoproj.io/tracking-id": id } });
 const ofFlux = (group: string) => ({

@@ -5,8 +5,8 @@
 import { RESOURCE_SLICES } from "@sagong/api";
 import { loadDeviceSelectors } from "@sagong/api/cel";
 import { loadPathExpressionCompiler } from "@sagong/api/kinds";
-import { Facts, type FactsContext } from "./facts.js";
-import type { Question, Reply } from "./questions.js";
+import { Facts, type FactsContext } from "./facts.ts";
+import type { Question, Reply } from "./questions.ts";
 
 /**
  * Maximum number of rounds. Each round follows the references that the previous one found. Real

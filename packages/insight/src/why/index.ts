@@ -6,11 +6,11 @@ export {
   firstCause,
   isChange,
   withoutHelp,
-} from "./answer.js";
-export { amountText } from "./placement/amount-text.js";
-export type { NodeFit } from "./placement/check-placement.js";
-export { parsePortHolder } from "./pods/port-help.js";
-export { mergeSimilarAnswers } from "./similar-answers.js";
-export type { UrlQuestion } from "./explain-url.js";
-export { type Manager, managerOf, managerText } from "./owners/manager-of.js";
-export { findDoubts, findNotes, NOT_EXAMINED } from "./remarks.js";
+} from "./answer.ts";
+export { amountText } from "./placement/amount-text.ts";
+export type { NodeFit } from "./placement/check-placement.ts";
+export { parsePortHolder } from "./pods/port-help.ts";
+export { mergeSimilarAnswers } from "./similar-answers.ts";
+export type { UrlQuestion } from "./explain-url.ts";
+export { type Manager, managerOf, managerText } from "./owners/manager-of.ts";
+export { findDoubts, findNotes, NOT_EXAMINED } from "./remarks.ts";

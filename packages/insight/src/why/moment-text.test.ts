@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { agoText, beforeText } from "./moment-text.js";
+import { agoText, beforeText } from "./moment-text.ts";
 
 it.each([
   [0, "just now", "just before that"],

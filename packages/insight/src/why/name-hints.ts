@@ -1,7 +1,7 @@
 /** Suggests existing objects in place of a missing one. Pure. */
 import type { ObjectKey, Resource } from "@sagong/api";
 import { similarNames } from "@sagong/base";
-import type { Facts } from "./facts.js";
+import type { Facts } from "./facts.ts";
 
 const MAX_HINTS = 2;
 /** Minimum share of common letter pairs (Dice coefficient). */

@@ -1,10 +1,10 @@
 /** Answers for a user of one namespace. The messages are those of Kubernetes 1.34. */
 import * as api from "@sagong/api";
 import { expect, it } from "vitest";
-import { firstCause } from "./answer.js";
-import { explainAll } from "./explain-all.js";
-import { object } from "./testing/given-objects.js";
-import { explainFirstObject, judgeCluster, NOW } from "./testing/why-of.js";
+import { firstCause } from "./answer.ts";
+import { explainAll } from "./explain-all.ts";
+import { object } from "./testing/given-objects.ts";
+import { explainFirstObject, judgeCluster, NOW } from "./testing/why-of.ts";
 
 const CLAIMS = api.PERSISTENT_VOLUME_CLAIMS;
 const forbidden = [api.NODES, api.STORAGE_CLASSES, api.PERSISTENT_VOLUMES];

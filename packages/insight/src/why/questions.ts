@@ -8,8 +8,8 @@ import {
   type Stored,
 } from "@sagong/api";
 import type { FieldChange } from "@sagong/api/patch";
-import type { ChangeSource } from "./answer.js";
-import type { LoggedError } from "./logs/error-tally.js";
+import type { ChangeSource } from "./answer.ts";
+import type { LoggedError } from "./logs/error-tally.ts";
 
 /** Selectors only save work: a reply may also contain other objects. */
 export interface ListFilter {

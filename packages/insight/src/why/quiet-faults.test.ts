@@ -14,12 +14,12 @@ import {
   type Stored,
 } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { groupIncidents } from "../status/incidents.js";
-import { allHelp, firstCause } from "./answer.js";
-import { explain } from "./explain.js";
-import { explainAll } from "./explain-all.js";
-import { findDoubts } from "./remarks.js";
-import { CRASHING, NODE, object, READY } from "./testing/given-objects.js";
+import { groupIncidents } from "../status/incidents.ts";
+import { allHelp, firstCause } from "./answer.ts";
+import { explain } from "./explain.ts";
+import { explainAll } from "./explain-all.ts";
+import { findDoubts } from "./remarks.ts";
+import { CRASHING, NODE, object, READY } from "./testing/given-objects.ts";
 import {
   configMap,
   DB_SPEC,
@@ -27,8 +27,8 @@ import {
   shop,
   type ShopChanges,
   workload,
-} from "./testing/given-shop.js";
-import { judgeCluster } from "./testing/why-of.js";
+} from "./testing/given-shop.ts";
+import { judgeCluster } from "./testing/why-of.ts";
 
 function survey(changes: ShopChanges) {
   const answers = judgeCluster(shop(changes), (facts) => explainAll(facts, "default"));

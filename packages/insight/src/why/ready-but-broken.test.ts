@@ -3,15 +3,15 @@ import { DEPLOYMENTS, EVENTS, type KubeObject, PODS, type Stored } from "@sagong
 import { LINKS, NAMES, RELEASED_BY } from "@sagong/api/extensions";
 import { changedFields } from "@sagong/api/patch";
 import { describe, expect, it } from "vitest";
-import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.js";
-import { explanationText } from "../text/explanation-text.js";
-import { explain } from "./explain.js";
-import { explainAll } from "./explain-all.js";
-import { decidingLines } from "./logs/deciding-lines.js";
-import { findDoubts, findNotes } from "./remarks.js";
-import { CRASHING, object, READY } from "./testing/given-objects.js";
-import { pastChange, service, shop, type ShopChanges, workload } from "./testing/given-shop.js";
-import { judgeCluster } from "./testing/why-of.js";
+import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.ts";
+import { explanationText } from "../text/explanation-text.ts";
+import { explain } from "./explain.ts";
+import { explainAll } from "./explain-all.ts";
+import { decidingLines } from "./logs/deciding-lines.ts";
+import { findDoubts, findNotes } from "./remarks.ts";
+import { CRASHING, object, READY } from "./testing/given-objects.ts";
+import { pastChange, service, shop, type ShopChanges, workload } from "./testing/given-shop.ts";
+import { judgeCluster } from "./testing/why-of.ts";
 
 const RUNNING = {
   ...READY,

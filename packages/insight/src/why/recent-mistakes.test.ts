@@ -10,15 +10,15 @@ import {
   type Stored,
 } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { allHelp, type Answer, firstCause } from "./answer.js";
-import { explain } from "./explain.js";
-import { explainAll } from "./explain-all.js";
-import { explainUrl } from "./explain-url.js";
-import type { PastChange, Reply } from "./questions.js";
-import { findStaleWorkloads } from "./pods/links/stale-variables.js";
-import { object, READY, sentencesOf } from "./testing/given-objects.js";
-import { pastChange, service, shop, type ShopChanges, workload } from "./testing/given-shop.js";
-import { judgeCluster } from "./testing/why-of.js";
+import { allHelp, type Answer, firstCause } from "./answer.ts";
+import { explain } from "./explain.ts";
+import { explainAll } from "./explain-all.ts";
+import { explainUrl } from "./explain-url.ts";
+import type { PastChange, Reply } from "./questions.ts";
+import { findStaleWorkloads } from "./pods/links/stale-variables.ts";
+import { object, READY, sentencesOf } from "./testing/given-objects.ts";
+import { pastChange, service, shop, type ShopChanges, workload } from "./testing/given-shop.ts";
+import { judgeCluster } from "./testing/why-of.ts";
 
 function explainWeb(resource: Resource, changes: ShopChanges): Answer {
   const cluster = shop(changes);

@@ -2,8 +2,8 @@
  * Findings that answer a question about one object, but that are no incident of the cluster: doubts,
  * and states that somebody has chosen. Pure.
  */
-import type { Answer } from "./answer.js";
-import type { Facts } from "./facts.js";
+import type { Answer } from "./answer.ts";
+import type { Facts } from "./facts.ts";
 
 /** Turns a problem into a remark if all objects are being explained. */
 export function remarkInSurvey(facts: Facts, answer: Answer): Answer {

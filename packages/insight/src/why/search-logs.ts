@@ -16,16 +16,16 @@ import {
 } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { formatCount } from "@sagong/base";
-import { type Answer, healthyAnswer, nameOf, withCauses } from "./answer.js";
-import type { Facts } from "./facts.js";
-import { agoText } from "./moment-text.js";
-import { matchedPods } from "./services/service-pods.js";
-import { subjectOf } from "./subjects.js";
-import { explainPodProblems, podsOf } from "./workloads/owned-pods.js";
-import { countedLineText, type LoggedError } from "./logs/error-tally.js";
-import { noteLatestChange } from "./pods/since-change.js";
-import { explainLoggedTargets } from "./pods/links/explain-targets.js";
-import { asDoubt } from "./remarks.js";
+import { type Answer, healthyAnswer, nameOf, withCauses } from "./answer.ts";
+import type { Facts } from "./facts.ts";
+import { agoText } from "./moment-text.ts";
+import { matchedPods } from "./services/service-pods.ts";
+import { subjectOf } from "./subjects.ts";
+import { explainPodProblems, podsOf } from "./workloads/owned-pods.ts";
+import { countedLineText, type LoggedError } from "./logs/error-tally.ts";
+import { noteLatestChange } from "./pods/since-change.ts";
+import { explainLoggedTargets } from "./pods/links/explain-targets.ts";
+import { asDoubt } from "./remarks.ts";
 
 const MAX_CONTAINERS = 4;
 /** The containers share these two limits. */

@@ -1,5 +1,5 @@
 /** Merges the answers about similar objects, so that ten pods with one problem are shown once. Pure. */
-import { type Answer, restartsText } from "./answer.js";
+import { type Answer, restartsText } from "./answer.ts";
 
 const RESTARTS = new RegExp(`${restartsText(1)}|${restartsText("[0-9]+")}`, "g");
 

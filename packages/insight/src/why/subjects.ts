@@ -27,8 +27,8 @@ import {
   STATEFUL_SETS,
   VOLUME_SNAPSHOTS,
 } from "@sagong/api";
-import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.js";
-import type { Answer, AnswerSubject } from "./answer.js";
+import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.ts";
+import type { Answer, AnswerSubject } from "./answer.ts";
 
 /** The kinds that rules name as causes. */
 const BY_KIND: ReadonlyMap<string, Resource> = new Map(

@@ -1,7 +1,7 @@
 /** Explains a change that an object's controller has not processed. Pure. */
 import type { KubeObject } from "@sagong/api";
-import { type Answer, problemAnswer } from "./answer.js";
-import type { Facts } from "./facts.js";
+import { type Answer, problemAnswer } from "./answer.ts";
+import type { Facts } from "./facts.ts";
 
 /** The time that a working controller may need for a change. */
 const REACTION_MS = 30_000;

@@ -6,7 +6,7 @@
  * Alarms refuse requests as in etcd: CORRUPT refuses changes of keys and leases, NOSPACE refuses
  * requests that need space. Reads continue to work.
  */
-import { StoreError } from "../errors/store-error.js";
+import { StoreError } from "../errors/store-error.ts";
 import {
   AlarmAction,
   type AlarmMember,
@@ -14,10 +14,10 @@ import {
   AlarmType,
   DowngradeAction,
   type DowngradeRequest,
-} from "../gen/rpc.js";
-import type { FollowState } from "../gen/follow.js";
-import type { AppliedMark, DamageReport } from "../gen/store.js";
-import type { RequestType } from "./request-types.js";
+} from "../gen/rpc.ts";
+import type { FollowState } from "../gen/follow.ts";
+import type { AppliedMark, DamageReport } from "../gen/store.ts";
+import type { RequestType } from "./request-types.ts";
 
 export class AlarmsAndDowngrade {
   #alarms: readonly AlarmMember[] = [];

@@ -1,6 +1,6 @@
 import { decodeUtf8 } from "@sagong/base";
 import { describe, expect, it, vi } from "vitest";
-import type { KeyValue } from "../gen/kv.js";
+import type { KeyValue } from "../gen/kv.ts";
 import {
   DeleteRangeRequest,
   PutRequest,
@@ -8,9 +8,9 @@ import {
   type ResponseOp,
   TxnRequest,
   type TxnResponse,
-} from "../gen/rpc.js";
-import { rangeRequest, StateFixture, text } from "../testing/state-fixture.js";
-import { runAll } from "../mvcc/steps.js";
+} from "../gen/rpc.ts";
+import { rangeRequest, StateFixture, text } from "../testing/state-fixture.ts";
+import { runAll } from "../mvcc/steps.ts";
 
 const COUNT = 600;
 const ALL = { key: text("k"), rangeEnd: text("l") };

@@ -7,12 +7,12 @@
  */
 import { totalByteLength } from "@sagong/base";
 import type { EncodedMessage } from "@sagong/rpc/message";
-import { DeleteRangeResponse, RangeResponse, ResponseOp, TxnResponse } from "../gen/rpc.js";
-import { writeVarint } from "../mvcc/version-bytes.js";
-import type { ChunkPool } from "./chunk-pool.js";
-import { PairWriter } from "./pair-writer.js";
-import type { PostponedResponse } from "./postponed-reads.js";
-import { RangeCursor, type RangeRead, type ReadableState, TAG_KVS } from "./range-cursor.js";
+import { DeleteRangeResponse, RangeResponse, ResponseOp, TxnResponse } from "../gen/rpc.ts";
+import { writeVarint } from "../mvcc/version-bytes.ts";
+import type { ChunkPool } from "./chunk-pool.ts";
+import { PairWriter } from "./pair-writer.ts";
+import type { PostponedResponse } from "./postponed-reads.ts";
+import { RangeCursor, type RangeRead, type ReadableState, TAG_KVS } from "./range-cursor.ts";
 
 /** Returns the parts of an encoded message, after all its ranges have been read. */
 type Encoder = () => readonly Uint8Array[];

@@ -1,6 +1,6 @@
 import { decodeUtf8 } from "@sagong/base";
 import { describe, expect, it, vi } from "vitest";
-import { StoreError } from "../errors/store-error.js";
+import { StoreError } from "../errors/store-error.ts";
 import {
   Compare,
   CompareResult,
@@ -11,10 +11,10 @@ import {
   SortOrder,
   SortTarget,
   TxnRequest,
-} from "../gen/rpc.js";
-import { rangeRequest, StateFixture, text } from "../testing/state-fixture.js";
-import { range } from "./range.js";
-import { validatePut, validateRange, validateTxn } from "./validate-request.js";
+} from "../gen/rpc.ts";
+import { rangeRequest, StateFixture, text } from "../testing/state-fixture.ts";
+import { range } from "./range.ts";
+import { validatePut, validateRange, validateTxn } from "./validate-request.ts";
 
 const putOp = (key: string, value: string, more: Partial<PutRequest> = {}): RequestOp => ({
   request: {

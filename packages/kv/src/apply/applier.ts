@@ -3,13 +3,13 @@
  * result on every member. `request-types.ts` defines the effect of each request. A refused request
  * is a result, not a failure. Any error other than `StoreError` stops the member.
  */
-import { Authorization } from "../auth/authorization.js";
-import { StoreError } from "../errors/store-error.js";
-import type { InternalRequest, Requester } from "../gen/store.js";
-import type { Change } from "../mvcc/change.js";
-import { isSteps, type Steps, type Wait } from "../mvcc/steps.js";
-import { AlarmsAndDowngrade } from "./alarms-and-downgrade.js";
-import { KeyOperations } from "./key-operations.js";
+import { Authorization } from "../auth/authorization.ts";
+import { StoreError } from "../errors/store-error.ts";
+import type { InternalRequest, Requester } from "../gen/store.ts";
+import type { Change } from "../mvcc/change.ts";
+import { isSteps, type Steps, type Wait } from "../mvcc/steps.ts";
+import { AlarmsAndDowngrade } from "./alarms-and-downgrade.ts";
+import { KeyOperations } from "./key-operations.ts";
 import {
   type ApplyContext,
   type ReplicatedState,
@@ -17,8 +17,8 @@ import {
   type RequestKind,
   type Requests,
   type Responses,
-} from "./request-types.js";
-import { ChecksumRecords } from "./served-records.js";
+} from "./request-types.ts";
+import { ChecksumRecords } from "./served-records.ts";
 
 export type ApplyResponse = Responses[RequestKind];
 

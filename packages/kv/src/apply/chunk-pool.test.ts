@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { CHUNK_BYTES, ChunkPool } from "./chunk-pool.js";
+import { CHUNK_BYTES, ChunkPool } from "./chunk-pool.ts";
 
 describe("ChunkPool", () => {
   it("take() reuses a returned chunk, or allocates a new one", () => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { Event, EventType, KeyValue } from "../gen/kv.js";
-import { FollowState } from "../gen/follow.js";
-import { CopiedRecords, type FollowStep, LeaseRecord } from "../gen/store.js";
-import { StateFixture, text } from "../testing/state-fixture.js";
-import { keysOfLease } from "../testing/keys-of-lease.js";
+import { Event, EventType, KeyValue } from "../gen/kv.ts";
+import { FollowState } from "../gen/follow.ts";
+import { CopiedRecords, type FollowStep, LeaseRecord } from "../gen/store.ts";
+import { StateFixture, text } from "../testing/state-fixture.ts";
+import { keysOfLease } from "../testing/keys-of-lease.ts";
 
 type Step = NonNullable<FollowStep["step"]>;
 const LEASE = LeaseRecord.create({ id: 7n, ttl: 60 });

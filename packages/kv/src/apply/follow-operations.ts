@@ -9,13 +9,13 @@
  * F3 no step has an effect after the promotion.
  */
 import { unreachable } from "@sagong/base";
-import { type Event, EventType, KeyValue } from "../gen/kv.js";
+import { type Event, EventType, KeyValue } from "../gen/kv.ts";
 import {
   DeleteRangeRequest,
   LeaseGrantRequest,
   PutRequest,
   type ResponseHeader,
-} from "../gen/rpc.js";
+} from "../gen/rpc.ts";
 import {
   type AuthState,
   type CopiedDeletion,
@@ -24,13 +24,13 @@ import {
   type FollowStep,
   type LeaseRecord,
   LeaseRevocation,
-} from "../gen/store.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import { keyRange } from "../mvcc/key-range.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { Steps, Wait } from "../mvcc/steps.js";
-import { grantLease, revokeLease } from "./lease-operations.js";
-import type { ApplyContext, ReplicatedState } from "./request-types.js";
+} from "../gen/store.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import { keyRange } from "../mvcc/key-range.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import type { Steps, Wait } from "../mvcc/steps.ts";
+import { grantLease, revokeLease } from "./lease-operations.ts";
+import type { ApplyContext, ReplicatedState } from "./request-types.ts";
 
 /**
  * - `applied`  the step took effect, now or earlier.

@@ -6,9 +6,9 @@ import {
   RangeRequest,
   type RequestOp,
   TxnRequest,
-} from "../gen/rpc.js";
-import { StateFixture, text } from "../testing/state-fixture.js";
-import { GuardedKeys } from "./guarded-keys.js";
+} from "../gen/rpc.ts";
+import { StateFixture, text } from "../testing/state-fixture.ts";
+import { GuardedKeys } from "./guarded-keys.ts";
 
 const guarded = new GuardedKeys("/registry/");
 const keyRange = (key: string, rangeEnd = "") => ({ key: text(key), rangeEnd: text(rangeEnd) });

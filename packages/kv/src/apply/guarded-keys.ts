@@ -8,11 +8,11 @@
  *    a deletion up to the end of a lease.
  */
 import { compareBytes, encodeUtf8, prefixEnd, startsWithBytes } from "@sagong/base";
-import { StoreError } from "../errors/store-error.js";
-import type { Compare, PutRequest, RequestOp, TxnRequest } from "../gen/rpc.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import type { KeyRange } from "../mvcc/key-range.js";
-import type { LeaseIndex } from "../mvcc/keys/lease-index.js";
+import { StoreError } from "../errors/store-error.ts";
+import type { Compare, PutRequest, RequestOp, TxnRequest } from "../gen/rpc.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import type { KeyRange } from "../mvcc/key-range.ts";
+import type { LeaseIndex } from "../mvcc/keys/lease-index.ts";
 
 /** The keys of a Range, a DeleteRange, a comparison or a watch. */
 export interface RequestedKeys {

@@ -5,8 +5,8 @@
  * compared in steps.
  */
 import { unreachable } from "@sagong/base";
-import { StoreError } from "../errors/store-error.js";
-import type { KeyValue } from "../gen/kv.js";
+import { StoreError } from "../errors/store-error.ts";
+import type { KeyValue } from "../gen/kv.ts";
 import {
   type DeleteRangeRequest,
   DeleteRangeResponse,
@@ -19,24 +19,24 @@ import {
   type ResponseOp,
   type TxnRequest,
   type TxnResponse,
-} from "../gen/rpc.js";
-import type { Lessor } from "../lease/lessor.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import { keyRange } from "../mvcc/key-range.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { endOf } from "../mvcc/revision.js";
-import { scanKeys } from "../mvcc/scan-keys.js";
-import type { Steps, Wait } from "../mvcc/steps.js";
-import { lookUpOp } from "./look-ups.js";
+} from "../gen/rpc.ts";
+import type { Lessor } from "../lease/lessor.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import { keyRange } from "../mvcc/key-range.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import { endOf } from "../mvcc/revision.ts";
+import { scanKeys } from "../mvcc/scan-keys.ts";
+import type { Steps, Wait } from "../mvcc/steps.ts";
+import { lookUpOp } from "./look-ups.ts";
 import {
   isLargeDeletion,
   isLargeTxn,
   type PostponedResponse,
   postponeRange,
   postponeDeletedRead,
-} from "./postponed-reads.js";
-import { range, type RangeOptions } from "./range.js";
-import { chooseTxnPath, isReadOnlyTxn, flattenChosenOps, runTxn, type TxnPath } from "./txn.js";
+} from "./postponed-reads.ts";
+import { range, type RangeOptions } from "./range.ts";
+import { chooseTxnPath, isReadOnlyTxn, flattenChosenOps, runTxn, type TxnPath } from "./txn.ts";
 
 export class KeyOperations {
   readonly #store: MvccStore;

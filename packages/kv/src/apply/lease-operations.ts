@@ -1,12 +1,12 @@
 /** Applies lease grants and revocations from the log. Each lease has a record in the database. */
-import { StoreError } from "../errors/store-error.js";
-import { type LeaseGrantRequest, LeaseGrantResponse, LeaseRevokeResponse } from "../gen/rpc.js";
-import { LeaseRecord, type LeaseRevocation } from "../gen/store.js";
-import { leaseKey } from "../mvcc/backend.js";
-import { sealValue } from "../mvcc/checksummed-value.js";
-import type { Steps, Wait } from "../mvcc/steps.js";
-import type { ApplyContext, ReplicatedState } from "./request-types.js";
-import { scanLease } from "../mvcc/scan-keys.js";
+import { StoreError } from "../errors/store-error.ts";
+import { type LeaseGrantRequest, LeaseGrantResponse, LeaseRevokeResponse } from "../gen/rpc.ts";
+import { LeaseRecord, type LeaseRevocation } from "../gen/store.ts";
+import { leaseKey } from "../mvcc/backend.ts";
+import { sealValue } from "../mvcc/checksummed-value.ts";
+import type { Steps, Wait } from "../mvcc/steps.ts";
+import type { ApplyContext, ReplicatedState } from "./request-types.ts";
+import { scanLease } from "../mvcc/scan-keys.ts";
 
 /** Maximum TTL in seconds, as in etcd: about 285 years. */
 const MAX_TTL_SECONDS = 9_000_000_000;

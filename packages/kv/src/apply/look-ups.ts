@@ -11,17 +11,17 @@ import {
   type RangeRequest,
   type RequestOp,
   type TxnRequest,
-} from "../gen/rpc.js";
-import type { InternalRequest } from "../gen/store.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import { type KeyRange, keyRange } from "../mvcc/key-range.js";
-import { rangeOfLease } from "../mvcc/keys/lease-index.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { AFTER_ALL, endOf } from "../mvcc/revision.js";
-import { PairWriter } from "./pair-writer.js";
-import { isLargeDeletion, isLargeTxn } from "./postponed-reads.js";
-import { RangeCursor, TAG_KVS } from "./range-cursor.js";
-import { compareKey } from "./txn.js";
+} from "../gen/rpc.ts";
+import type { InternalRequest } from "../gen/store.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import { type KeyRange, keyRange } from "../mvcc/key-range.ts";
+import { rangeOfLease } from "../mvcc/keys/lease-index.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import { AFTER_ALL, endOf } from "../mvcc/revision.ts";
+import { PairWriter } from "./pair-writer.ts";
+import { isLargeDeletion, isLargeTxn } from "./postponed-reads.ts";
+import { RangeCursor, TAG_KVS } from "./range-cursor.ts";
+import { compareKey } from "./txn.ts";
 
 type Keys = Pick<RangeRequest, "key" | "rangeEnd">;
 

@@ -3,8 +3,8 @@
  * pair becomes a part of its own, without a copy.
  */
 import { EncodedMessage } from "@sagong/rpc/message";
-import { writeVarint } from "../mvcc/version-bytes.js";
-import { CHUNK_BYTES, type ChunkPool } from "./chunk-pool.js";
+import { writeVarint } from "../mvcc/version-bytes.ts";
+import { CHUNK_BYTES, type ChunkPool } from "./chunk-pool.ts";
 
 /** Size of the first chunk: most ranges are small. */
 const FIRST_CHUNK_BYTES = 4 * 1024;

@@ -11,10 +11,10 @@ import {
   RangeResponse,
   type RequestOp,
   type TxnRequest,
-} from "../gen/rpc.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { endOf } from "../mvcc/revision.js";
-import type { RangeRead } from "./range-cursor.js";
+} from "../gen/rpc.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import { endOf } from "../mvcc/revision.ts";
+import type { RangeRead } from "./range-cursor.ts";
 
 /**
  * A response that may be incomplete. If the field `postponed` is set, its pairs still have to be

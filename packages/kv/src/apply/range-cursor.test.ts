@@ -2,14 +2,14 @@ import { assertDefined, decodeUtf8, equalBytes, VirtualClock } from "@sagong/bas
 import type { EncodedMessage } from "@sagong/rpc/message";
 import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
-import { type RangeRequest, RangeResponse, SortOrder, SortTarget } from "../gen/rpc.js";
-import { Lessor } from "../lease/lessor.js";
-import { StoreLoader } from "../mvcc/open-store.js";
-import { runAll } from "../mvcc/steps.js";
-import { rangeRequest, StateFixture, text } from "../testing/state-fixture.js";
-import { ChunkPool } from "./chunk-pool.js";
-import { openRange, type ReadableState } from "./range-cursor.js";
-import { range } from "./range.js";
+import { type RangeRequest, RangeResponse, SortOrder, SortTarget } from "../gen/rpc.ts";
+import { Lessor } from "../lease/lessor.ts";
+import { StoreLoader } from "../mvcc/open-store.ts";
+import { runAll } from "../mvcc/steps.ts";
+import { rangeRequest, StateFixture, text } from "../testing/state-fixture.ts";
+import { ChunkPool } from "./chunk-pool.ts";
+import { openRange, type ReadableState } from "./range-cursor.ts";
+import { range } from "./range.ts";
 
 const HEADER = { clusterId: 1n, memberId: 2n, revision: 3, raftTerm: 4 };
 const ALL = { rangeEnd: text("\0") };

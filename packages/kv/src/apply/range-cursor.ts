@@ -15,25 +15,25 @@
  */
 import { assert, EMPTY_BYTES } from "@sagong/base";
 import type { EncodedMessage } from "@sagong/rpc/message";
-import { StoreError } from "../errors/store-error.js";
-import { KeyValue } from "../gen/kv.js";
+import { StoreError } from "../errors/store-error.ts";
+import { KeyValue } from "../gen/kv.ts";
 import {
   type RangeRequest,
   RangeResponse,
   type ResponseHeader,
   SortOrder,
   SortTarget,
-} from "../gen/rpc.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import type { IndexEntry } from "../mvcc/keys/index-entry.js";
-import { isSingleKey, type KeyRange, keyRange, subtractRange } from "../mvcc/key-range.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { Revision } from "../mvcc/revision.js";
-import { type Version, versionBytesMax, writeVersion } from "../mvcc/version-bytes.js";
-import type { ChunkPool } from "./chunk-pool.js";
-import { KeySorter, type Rank } from "./key-sorter.js";
-import { PairWriter } from "./pair-writer.js";
-import { fetchCount, isFiltered, limitOf, matchesFilters, needsSort } from "./range.js";
+} from "../gen/rpc.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import type { IndexEntry } from "../mvcc/keys/index-entry.ts";
+import { isSingleKey, type KeyRange, keyRange, subtractRange } from "../mvcc/key-range.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import type { Revision } from "../mvcc/revision.ts";
+import { type Version, versionBytesMax, writeVersion } from "../mvcc/version-bytes.ts";
+import type { ChunkPool } from "./chunk-pool.ts";
+import { KeySorter, type Rank } from "./key-sorter.ts";
+import { PairWriter } from "./pair-writer.ts";
+import { fetchCount, isFiltered, limitOf, matchesFilters, needsSort } from "./range.ts";
 
 export interface ReadableState {
   readonly store: MvccStore;

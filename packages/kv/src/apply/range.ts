@@ -4,11 +4,11 @@
  * range-cursor.ts, with the same rules.
  */
 import { compareBytes } from "@sagong/base";
-import type { KeyValue } from "../gen/kv.js";
-import { type RangeRequest, RangeResponse, SortOrder, SortTarget } from "../gen/rpc.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import { type KeyRange, keyRange, subtractRange } from "../mvcc/key-range.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
+import type { KeyValue } from "../gen/kv.ts";
+import { type RangeRequest, RangeResponse, SortOrder, SortTarget } from "../gen/rpc.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import { type KeyRange, keyRange, subtractRange } from "../mvcc/key-range.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
 
 export interface RangeOptions {
   /**

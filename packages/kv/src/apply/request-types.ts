@@ -11,10 +11,10 @@
  * Applying must be deterministic: the result depends on the log alone.
  */
 import type { MessageType } from "@sagong/rpc/message";
-import type { AuthStore } from "../auth/auth-store.js";
-import type { Authorization } from "../auth/authorization.js";
-import type { MethodAccess } from "../auth/method-access.js";
-import { StoreError } from "../errors/store-error.js";
+import type { AuthStore } from "../auth/auth-store.ts";
+import type { Authorization } from "../auth/authorization.ts";
+import type { MethodAccess } from "../auth/method-access.ts";
+import { StoreError } from "../errors/store-error.ts";
 import {
   AlarmAction,
   AlarmRequest,
@@ -34,7 +34,7 @@ import {
   type ResponseHeader,
   TxnRequest,
   type TxnResponse,
-} from "../gen/rpc.js";
+} from "../gen/rpc.ts";
 import {
   AuthRequest,
   DamageReport,
@@ -43,21 +43,21 @@ import {
   LeaseRevocation,
   MemberAttributes,
   type Requester,
-} from "../gen/store.js";
-import type { Lessor } from "../lease/lessor.js";
-import type { Backend } from "../mvcc/backend.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { Steps, Wait } from "../mvcc/steps.js";
-import type { AlarmsAndDowngrade } from "./alarms-and-downgrade.js";
+} from "../gen/store.ts";
+import type { Lessor } from "../lease/lessor.ts";
+import type { Backend } from "../mvcc/backend.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import type { Steps, Wait } from "../mvcc/steps.ts";
+import type { AlarmsAndDowngrade } from "./alarms-and-downgrade.ts";
 import {
   applyFollowStep,
   FOLLOW_STEP_BYTES_MAX,
   type FollowResponse,
-} from "./follow-operations.js";
-import type { KeyOperations } from "./key-operations.js";
-import { grantLease, revokeLease } from "./lease-operations.js";
-import type { ChecksumRecords } from "./served-records.js";
-import { LEASE_COST_BYTES, putCostBytes, txnCostBytes } from "./space-cost.js";
+} from "./follow-operations.ts";
+import type { KeyOperations } from "./key-operations.ts";
+import { grantLease, revokeLease } from "./lease-operations.ts";
+import type { ChecksumRecords } from "./served-records.ts";
+import { LEASE_COST_BYTES, putCostBytes, txnCostBytes } from "./space-cost.ts";
 
 type AnyRequest = NonNullable<InternalRequest["request"]>;
 export type RequestKind = AnyRequest["kind"];

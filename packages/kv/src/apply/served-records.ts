@@ -7,14 +7,14 @@
  * change.
  */
 import { crc32c, encodeUtf8 } from "@sagong/base";
-import type { AuthStore } from "../auth/auth-store.js";
-import { Role, User } from "../gen/auth.js";
-import type { ServedChecksums } from "../gen/store.js";
-import type { Lessor } from "../lease/lessor.js";
-import { fromBinaryString } from "../mvcc/binary-string.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { scanLease } from "../mvcc/scan-keys.js";
-import type { Steps, Wait } from "../mvcc/steps.js";
+import type { AuthStore } from "../auth/auth-store.ts";
+import { Role, User } from "../gen/auth.ts";
+import type { ServedChecksums } from "../gen/store.ts";
+import type { Lessor } from "../lease/lessor.ts";
+import { fromBinaryString } from "../mvcc/binary-string.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import { scanLease } from "../mvcc/scan-keys.ts";
+import type { Steps, Wait } from "../mvcc/steps.ts";
 
 /**
  * Maximum number of records. Each member runs one comparison at a time, so this is more than

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { PutRequest, TxnRequest } from "../gen/rpc.js";
-import { putCostBytes, txnCostBytes } from "./space-cost.js";
+import { PutRequest, TxnRequest } from "../gen/rpc.ts";
+import { putCostBytes, txnCostBytes } from "./space-cost.ts";
 
 describe("txnCostBytes()", () => {
   it("returns the cost of the more expensive branch, including nested branches, or 0 without a put", () => {

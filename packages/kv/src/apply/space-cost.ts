@@ -1,5 +1,5 @@
 /** Estimates of the space that requests need, as in etcd. The quota and the alarm NOSPACE use them. */
-import type { RequestOp, TxnRequest } from "../gen/rpc.js";
+import type { RequestOp, TxnRequest } from "../gen/rpc.ts";
 
 /** Space that an operation needs in addition to its key and value. */
 const PUT_OVERHEAD_BYTES = 256;

@@ -12,13 +12,13 @@ import {
   SortTarget,
   TxnRequest,
   type TxnResponse,
-} from "../gen/rpc.js";
-import { contains, keyRange } from "../mvcc/key-range.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import { rangeRequest, StateFixture, text } from "../testing/state-fixture.js";
-import { openRange } from "./range-cursor.js";
-import { fetchCount, range, sortAndLimit } from "./range.js";
-import { joinTxn, splitTxn } from "./split-txn.js";
+} from "../gen/rpc.ts";
+import { contains, keyRange } from "../mvcc/key-range.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import { rangeRequest, StateFixture, text } from "../testing/state-fixture.ts";
+import { openRange } from "./range-cursor.ts";
+import { fetchCount, range, sortAndLimit } from "./range.ts";
+import { joinTxn, splitTxn } from "./split-txn.ts";
 
 const HIDDEN = { start: "c", end: "e" };
 const KEYS = ["a", "b", "c", "cc", "d", "e", "f"];

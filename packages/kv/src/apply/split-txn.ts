@@ -14,11 +14,11 @@ import {
   SortTarget,
   TxnRequest,
   type TxnResponse,
-} from "../gen/rpc.js";
-import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.js";
-import { type KeyRange, keyRange, overlaps, subtractRange } from "../mvcc/key-range.js";
-import type { RequestedKeys } from "./guarded-keys.js";
-import { fetchCount, sortAndLimit } from "./range.js";
+} from "../gen/rpc.ts";
+import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.ts";
+import { type KeyRange, keyRange, overlaps, subtractRange } from "../mvcc/key-range.ts";
+import type { RequestedKeys } from "./guarded-keys.ts";
+import { fetchCount, sortAndLimit } from "./range.ts";
 
 /** Returns the transaction to commit instead of `request`. Pass its response to `joinTxn`. */
 export function splitTxn(request: TxnRequest, hidden: KeyRange): TxnRequest {

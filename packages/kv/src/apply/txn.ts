@@ -13,14 +13,14 @@ import {
   type ResponseOp,
   type TxnRequest,
   TxnResponse,
-} from "../gen/rpc.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import { keyRange } from "../mvcc/key-range.js";
-import type { IndexEntry } from "../mvcc/keys/index-entry.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { endOf } from "../mvcc/revision.js";
-import { scanKeys } from "../mvcc/scan-keys.js";
-import { isSteps, type Steps, type Wait } from "../mvcc/steps.js";
+} from "../gen/rpc.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import { keyRange } from "../mvcc/key-range.ts";
+import type { IndexEntry } from "../mvcc/keys/index-entry.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import { endOf } from "../mvcc/revision.ts";
+import { scanKeys } from "../mvcc/scan-keys.ts";
+import { isSteps, type Steps, type Wait } from "../mvcc/steps.ts";
 
 /**
  * The branch chosen for a transaction. Also holds the paths of the transactions nested in that

@@ -2,7 +2,7 @@
  * The checks that etcd makes before a request enters the log. The edge calls these functions, so
  * that no invalid request is ever proposed. All of them throw `StoreError`.
  */
-import { StoreError } from "../errors/store-error.js";
+import { StoreError } from "../errors/store-error.ts";
 import {
   type DeleteRangeRequest,
   type PutRequest,
@@ -11,9 +11,9 @@ import {
   SortOrder,
   SortTarget,
   type TxnRequest,
-} from "../gen/rpc.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import { contains, type KeyRange, keyRange } from "../mvcc/key-range.js";
+} from "../gen/rpc.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import { contains, type KeyRange, keyRange } from "../mvcc/key-range.ts";
 
 const SORT_ORDERS = new Set<number>(Object.values(SortOrder));
 const SORT_TARGETS = new Set<number>(Object.values(SortTarget));

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { MemoryBackend } from "../backend/memory-backend.js";
-import { AuthStore } from "./auth-store.js";
+import { MemoryBackend } from "../backend/memory-backend.ts";
+import { AuthStore } from "./auth-store.ts";
 
 it("a store survives a second restart if its users changed after the first restart", () => {
   const backend = new MemoryBackend();

@@ -4,11 +4,11 @@
  * members reject.
  */
 import { crc32c, encodeUtf8 } from "@sagong/base";
-import { Role, User } from "../gen/auth.js";
-import { AuthState } from "../gen/store.js";
-import { type Backend, SPACE_AUTH } from "../mvcc/backend.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import { decodeWithChecksum, sealValue } from "../mvcc/checksummed-value.js";
+import { Role, User } from "../gen/auth.ts";
+import { AuthState } from "../gen/store.ts";
+import { type Backend, SPACE_AUTH } from "../mvcc/backend.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import { decodeWithChecksum, sealValue } from "../mvcc/checksummed-value.ts";
 
 /** The second byte of the key. */
 const USER = 0x75; // "u": name → authpb.User

@@ -8,20 +8,20 @@
  * A2 while authentication is enabled, there is a user `root` with the role `root`.
  */
 import { decodeUtf8, encodeUtf8, equalBytes, unreachable } from "@sagong/base";
-import { StoreError } from "../errors/store-error.js";
-import { type Permission, PermissionType, Role, User } from "../gen/auth.js";
+import { StoreError } from "../errors/store-error.ts";
+import { type Permission, PermissionType, Role, User } from "../gen/auth.ts";
 import type {
   AuthRoleGrantPermissionRequest,
   AuthRoleRevokePermissionRequest,
   AuthUserAddRequest,
   AuthUserChangePasswordRequest,
-} from "../gen/rpc.js";
-import type { AuthRequest, CopiedUsers } from "../gen/store.js";
-import type { Backend } from "../mvcc/backend.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import { AuthRecords } from "./auth-records.js";
-import { KeyRights } from "./key-rights.js";
-import { SimpleTokens } from "./simple-tokens.js";
+} from "../gen/rpc.ts";
+import type { AuthRequest, CopiedUsers } from "../gen/store.ts";
+import type { Backend } from "../mvcc/backend.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import { AuthRecords } from "./auth-records.ts";
+import { KeyRights } from "./key-rights.ts";
+import { SimpleTokens } from "./simple-tokens.ts";
 
 /**
  * The name of both the root user and the root role. Authentication requires this user, and the role

@@ -5,8 +5,8 @@
 import * as fc from "fast-check";
 import { decodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { StoreError } from "../errors/store-error.js";
-import { PermissionType } from "../gen/auth.js";
+import { StoreError } from "../errors/store-error.ts";
+import { PermissionType } from "../gen/auth.ts";
 import {
   AuthRoleGrantPermissionRequest,
   AuthUserAddRequest,
@@ -18,11 +18,11 @@ import {
   RangeRequest,
   type RequestOp,
   TxnRequest,
-} from "../gen/rpc.js";
-import type { InternalRequest, Requester } from "../gen/store.js";
-import { StateFixture, text } from "../testing/state-fixture.js";
-import type { AuthChange } from "./auth-store.js";
-import { Authorization, MEMBER } from "./authorization.js";
+} from "../gen/rpc.ts";
+import type { InternalRequest, Requester } from "../gen/store.ts";
+import { StateFixture, text } from "../testing/state-fixture.ts";
+import type { AuthChange } from "./auth-store.ts";
+import { Authorization, MEMBER } from "./authorization.ts";
 
 type Request = NonNullable<InternalRequest["request"]>;
 interface Grant {

@@ -12,13 +12,13 @@
  * All methods throw `StoreError`. Call them only while authentication is enabled.
  */
 import { EMPTY_BYTES, unreachable } from "@sagong/base";
-import { StoreError } from "../errors/store-error.js";
-import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from "../gen/rpc.js";
-import type { Requester } from "../gen/store.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import { type KeyRange, keyRange } from "../mvcc/key-range.js";
-import type { AuthStore } from "./auth-store.js";
-import type { KeyRights, KeySpans } from "./key-rights.js";
+import { StoreError } from "../errors/store-error.ts";
+import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from "../gen/rpc.ts";
+import type { Requester } from "../gen/store.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import { type KeyRange, keyRange } from "../mvcc/key-range.ts";
+import type { AuthStore } from "./auth-store.ts";
+import type { KeyRights, KeySpans } from "./key-rights.ts";
 
 /** The keys of a Range, a DeleteRange, a comparison or a watch. */
 interface RequestedKeys {

@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { encodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { PermissionType } from "../gen/auth.js";
-import { type KeyRange, keyRange } from "../mvcc/key-range.js";
-import { KeyRights, KeySpans } from "./key-rights.js";
+import { PermissionType } from "../gen/auth.ts";
+import { type KeyRange, keyRange } from "../mvcc/key-range.ts";
+import { KeyRights, KeySpans } from "./key-rights.ts";
 
 const KEYS = ["a", "a\0", "aa", "b", "b\0", "c", "cc", "d"];
 /**

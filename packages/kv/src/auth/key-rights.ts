@@ -2,9 +2,9 @@
  * The keys that a user may read and write, as ranges merged over all roles. Adjacent ranges of
  * different roles become one range.
  */
-import { type Permission, PermissionType } from "../gen/auth.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import { type KeyRange, keyRange } from "../mvcc/key-range.js";
+import { type Permission, PermissionType } from "../gen/auth.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import { type KeyRange, keyRange } from "../mvcc/key-range.ts";
 
 export class KeyRights {
   readonly readable: KeySpans;

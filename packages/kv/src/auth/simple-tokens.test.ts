@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { SimpleTokens } from "./simple-tokens.js";
+import { SimpleTokens } from "./simple-tokens.ts";
 
 it("SimpleTokens expire one TTL after their last use", () => {
   const tokens = new SimpleTokens(300);

@@ -4,11 +4,11 @@
  * itself.
  */
 import type { ServerCall } from "@sagong/rpc";
-import type { AuthStore } from "../auth/auth-store.js";
-import { MEMBER } from "../auth/authorization.js";
-import { StoreError } from "../errors/store-error.js";
-import type { Requester } from "../gen/store.js";
-import type { TokenProvider } from "./token-provider.js";
+import type { AuthStore } from "../auth/auth-store.ts";
+import { MEMBER } from "../auth/authorization.ts";
+import { StoreError } from "../errors/store-error.ts";
+import type { Requester } from "../gen/store.ts";
+import type { TokenProvider } from "./token-provider.ts";
 
 export class Authenticator {
   readonly #auth: Pick<AuthStore, "isEnabled" | "revision">;

@@ -2,7 +2,7 @@
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { errorText } from "@sagong/base";
-import type { JwtConfig } from "../config/auth-token.js";
+import type { JwtConfig } from "../config/auth-token.ts";
 
 export interface JwtKeys {
   readonly method: string;

@@ -5,9 +5,9 @@
  */
 import type { Clock } from "@sagong/base";
 import { jwtVerify, SignJWT } from "jose";
-import type { Requester } from "../gen/store.js";
-import type { JwtKeys } from "./jwt-keys.js";
-import type { TokenProvider } from "./token-provider.js";
+import type { Requester } from "../gen/store.ts";
+import type { JwtKeys } from "./jwt-keys.ts";
+import type { TokenProvider } from "./token-provider.ts";
 
 interface VerifiedToken {
   readonly requester: Requester;

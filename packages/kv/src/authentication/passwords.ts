@@ -5,7 +5,7 @@
  */
 import type Bcrypt from "bcrypt";
 import { RpcError, StatusCode } from "@sagong/rpc";
-import { StoreError } from "../errors/store-error.js";
+import { StoreError } from "../errors/store-error.ts";
 
 /** bcrypt ignores all further bytes. */
 const PASSWORD_BYTES_MAX = 72;

@@ -5,11 +5,11 @@
  */
 import { randomInt } from "node:crypto";
 import type { Clock } from "@sagong/base";
-import type { AuthStore } from "../auth/auth-store.js";
-import type { AppliedWaiters } from "../consensus/applied-waiters.js";
-import type { LinearizableReads } from "../consensus/linearizable-reads.js";
-import type { Requester } from "../gen/store.js";
-import type { TokenProvider } from "./token-provider.js";
+import type { AuthStore } from "../auth/auth-store.ts";
+import type { AppliedWaiters } from "../consensus/applied-waiters.ts";
+import type { LinearizableReads } from "../consensus/linearizable-reads.ts";
+import type { Requester } from "../gen/store.ts";
+import type { TokenProvider } from "./token-provider.ts";
 
 const LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 const LETTER_COUNT = 16;

@@ -1,5 +1,5 @@
 /** Recognises a user who has logged in, as configured by etcd's `--auth-token`. */
-import type { Requester } from "../gen/store.js";
+import type { Requester } from "../gen/store.ts";
 
 export interface TokenProvider {
   /**

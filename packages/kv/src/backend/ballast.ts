@@ -3,7 +3,7 @@
  * disk. A running member releases "work". It keeps "start" in case the disk is filled once more.
  */
 import { seededRandom } from "@sagong/base";
-import type { DatabaseFiles } from "./databases.js";
+import type { DatabaseFiles } from "./databases.ts";
 
 type BallastKind = "work" | "start";
 

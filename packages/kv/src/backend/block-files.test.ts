@@ -1,11 +1,11 @@
 import { mkdtemp, readdir, rm, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { BlockFiles } from "./block-files.js";
-import type { BlockReference } from "./block-reference.js";
-import type { DatabaseFile, DatabaseFiles } from "./databases.js";
-import { LiveBytes } from "./live-bytes.js";
-import { nodeDatabaseFiles } from "./node-database-files.js";
+import { BlockFiles } from "./block-files.ts";
+import type { BlockReference } from "./block-reference.ts";
+import type { DatabaseFile, DatabaseFiles } from "./databases.ts";
+import { LiveBytes } from "./live-bytes.ts";
+import { nodeDatabaseFiles } from "./node-database-files.ts";
 
 let dir: string;
 /** Calls to the folder and its files, in order. */

@@ -11,10 +11,10 @@
  *    reappear after a power loss. Nothing refers to it, so it is removed again.
  * F3 no file is removed while a snapshot or a copy reads it (`pin`).
  */
-import { BackendError } from "./backend-error.js";
-import type { BlockReference } from "./block-reference.js";
-import type { DatabaseFile, DatabaseFiles } from "./databases.js";
-import type { LiveBytes } from "./live-bytes.js";
+import { BackendError } from "./backend-error.ts";
+import type { BlockReference } from "./block-reference.ts";
+import type { DatabaseFile, DatabaseFiles } from "./databases.ts";
+import type { LiveBytes } from "./live-bytes.ts";
 
 /** Maximum bytes that one read of adjacent blocks fetches, unless a single block is larger. */
 export const READ_BYTES_MAX: number = 1024 * 1024;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { SPACE_LEASE } from "../mvcc/backend.js";
-import { encodeDeadList } from "../mvcc/dead-list.js";
-import { blockKey, KIND_DEAD, revisionKey } from "../mvcc/revision.js";
-import { ENTRY_BYTES, TRAILER_BYTES } from "../mvcc/version-block.js";
-import { encodeReference, referenceIn } from "./block-reference.js";
+import { SPACE_LEASE } from "../mvcc/backend.ts";
+import { encodeDeadList } from "../mvcc/dead-list.ts";
+import { blockKey, KIND_DEAD, revisionKey } from "../mvcc/revision.ts";
+import { ENTRY_BYTES, TRAILER_BYTES } from "../mvcc/version-block.ts";
+import { encodeReference, referenceIn } from "./block-reference.ts";
 
 const REFERENCE = { file: 4_000_000_000, offset: 2 ** 32 - 1, length: 17_000 };
 

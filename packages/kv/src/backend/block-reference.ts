@@ -7,10 +7,10 @@
  * them. A list of dead versions may be as short, but its key differs. A reference has no checksum.
  * The checksum of a block covers its key, so a wrong reference does not lead to a valid block.
  */
-import { type FileSpan, SPACE_BLOCK } from "../mvcc/backend.js";
-import { fromCharCodes, toBinaryString } from "../mvcc/binary-string.js";
-import { BLOCK_KEY_BYTES, KIND_BLOCK } from "../mvcc/revision.js";
-import { setU32, readU32 } from "../mvcc/version-block.js";
+import { type FileSpan, SPACE_BLOCK } from "../mvcc/backend.ts";
+import { fromCharCodes, toBinaryString } from "../mvcc/binary-string.ts";
+import { BLOCK_KEY_BYTES, KIND_BLOCK } from "../mvcc/revision.ts";
+import { setU32, readU32 } from "../mvcc/version-block.ts";
 
 export interface BlockReference {
   readonly file: number;

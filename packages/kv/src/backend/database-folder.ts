@@ -26,10 +26,10 @@ import {
   SPACE_DIRECTORY_PAGE,
   SPACE_DIRECTORY_SUMMARY,
   SPACE_INDEX_FILE,
-} from "../mvcc/backend.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import { SMALL_BYTES } from "../mvcc/unfinished-block.js";
-import { type BlockFiles, READ_BYTES_MAX } from "./block-files.js";
+} from "../mvcc/backend.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import { SMALL_BYTES } from "../mvcc/unfinished-block.ts";
+import { type BlockFiles, READ_BYTES_MAX } from "./block-files.ts";
 import {
   type BlockReference,
   encodeReference,
@@ -37,14 +37,14 @@ import {
   isSameReference,
   narrowReference,
   referenceIn,
-} from "./block-reference.js";
-import type { Database, DatabaseIterator, Databases, KeyBounds } from "./databases.js";
-import type { DiskBudget } from "./disk-budget.js";
-import type { DiskIndexFiles } from "./disk-index-files.js";
-import { LiveBytes } from "./live-bytes.js";
-import type { Write } from "./pending-batch.js";
-import { ReferenceMap } from "./reference-map.js";
-import { StagedWrites } from "./staged-writes.js";
+} from "./block-reference.ts";
+import type { Database, DatabaseIterator, Databases, KeyBounds } from "./databases.ts";
+import type { DiskBudget } from "./disk-budget.ts";
+import type { DiskIndexFiles } from "./disk-index-files.ts";
+import { LiveBytes } from "./live-bytes.ts";
+import type { Write } from "./pending-batch.ts";
+import { ReferenceMap } from "./reference-map.ts";
+import { StagedWrites } from "./staged-writes.ts";
 
 export interface DatabaseLocation {
   readonly dir: string;

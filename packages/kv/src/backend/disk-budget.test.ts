@@ -3,10 +3,10 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { INDEX_RECORD_KEY } from "../mvcc/backend.js";
-import { DiskBudget } from "./disk-budget.js";
-import { LevelBackend } from "./level-backend.js";
-import { levelDatabases } from "./level-databases.js";
+import { INDEX_RECORD_KEY } from "../mvcc/backend.ts";
+import { DiskBudget } from "./disk-budget.ts";
+import { LevelBackend } from "./level-backend.ts";
+import { levelDatabases } from "./level-databases.ts";
 
 const RESERVE = 64 * 1024;
 const RUN = new Uint8Array(RESERVE).fill(7);

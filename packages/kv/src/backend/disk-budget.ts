@@ -14,10 +14,10 @@
  * "Tombstones" is the space that a deletion of all keys would write.
  */
 import { type DiskReserve, hasCode, reserveBytesOf } from "@sagong/base";
-import type { BackendSpace } from "../mvcc/backend.js";
-import type { KeyTotals } from "../mvcc/keys/index-entry.js";
-import { Ballast } from "./ballast.js";
-import type { DatabaseFiles } from "./databases.js";
+import type { BackendSpace } from "../mvcc/backend.ts";
+import type { KeyTotals } from "../mvcc/keys/index-entry.ts";
+import { Ballast } from "./ballast.ts";
+import type { DatabaseFiles } from "./databases.ts";
 
 export interface DiskMeasurement extends DiskReserve {
   /** Space in addition to `freeBytes` that the file system keeps for root, if this process is root. */

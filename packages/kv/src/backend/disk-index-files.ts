@@ -11,11 +11,11 @@
  *    Meanwhile the database has no record of the index (database-folder.ts), so a start builds it again.
  */
 import { errorText, totalByteLength } from "@sagong/base";
-import type { FileSpan, IndexFiles, Pair } from "../mvcc/backend.js";
-import { BackendError } from "./backend-error.js";
-import type { DatabaseFile, DatabaseFiles } from "./databases.js";
-import type { DiskBudget } from "./disk-budget.js";
-import { PART_BYTES, toFileParts } from "./index-file-parts.js";
+import type { FileSpan, IndexFiles, Pair } from "../mvcc/backend.ts";
+import { BackendError } from "./backend-error.ts";
+import type { DatabaseFile, DatabaseFiles } from "./databases.ts";
+import type { DiskBudget } from "./disk-budget.ts";
+import { PART_BYTES, toFileParts } from "./index-file-parts.ts";
 
 const NAME = /^\d{16}\.keys$/;
 /** A long file is synced while it grows, so that its last sync is short. */

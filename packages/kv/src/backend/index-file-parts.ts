@@ -4,7 +4,7 @@
  *
  *     "x" | number of the file (4) | number of the part (4)   →   the bytes of the part
  */
-import { type IndexFiles, type Pair, SPACE_INDEX_FILE } from "../mvcc/backend.js";
+import { type IndexFiles, type Pair, SPACE_INDEX_FILE } from "../mvcc/backend.ts";
 
 export const PART_BYTES: number = 16 * 1024;
 const KEY_BYTES = 9;

@@ -5,11 +5,11 @@ import { tmpdir } from "node:os";
 import { encodeUtf8, randomBelow, seededRandom } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import { blockKey, KIND_DEAD, revisionOfKey } from "../mvcc/revision.js";
-import type { BlockFileLimits } from "./database-folder.js";
-import { LevelBackend } from "./level-backend.js";
-import { levelDatabases } from "./level-databases.js";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import { blockKey, KIND_DEAD, revisionOfKey } from "../mvcc/revision.ts";
+import type { BlockFileLimits } from "./database-folder.ts";
+import { LevelBackend } from "./level-backend.ts";
+import { levelDatabases } from "./level-databases.ts";
 
 const KIB = 1024;
 const NO_STEPS = { inspect: async () => {}, beforeSwap: () => {} };

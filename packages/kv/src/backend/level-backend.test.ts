@@ -6,11 +6,11 @@ import { realClock } from "@sagong/base/real";
 import { SnapshotRefusedError } from "@sagong/raft";
 import { ClassicLevel } from "classic-level";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { APPLIED_MARK_KEY } from "../mvcc/backend.js";
-import { backendSuite } from "../testing/backend-suite.js";
-import { encodeSnapshot } from "./snapshot-format.js";
-import { LevelBackend } from "./level-backend.js";
-import { levelDatabases } from "./level-databases.js";
+import { APPLIED_MARK_KEY } from "../mvcc/backend.ts";
+import { backendSuite } from "../testing/backend-suite.ts";
+import { encodeSnapshot } from "./snapshot-format.ts";
+import { LevelBackend } from "./level-backend.ts";
+import { levelDatabases } from "./level-databases.ts";
 
 type Pair = readonly [Uint8Array, Uint8Array];
 

@@ -29,13 +29,13 @@ import {
   type FileSpan,
   type IndexFiles,
   partOf,
-} from "../mvcc/backend.js";
-import { BackendError } from "./backend-error.js";
-import { nameOf } from "./block-reference.js";
-import { type BlockMove, type DatabaseFolder, LAST_KEY } from "./database-folder.js";
-import type { DiskBudget } from "./disk-budget.js";
-import { ReferenceCount } from "./reference-count.js";
-import { encodeSnapshot } from "./snapshot-format.js";
+} from "../mvcc/backend.ts";
+import { BackendError } from "./backend-error.ts";
+import { nameOf } from "./block-reference.ts";
+import { type BlockMove, type DatabaseFolder, LAST_KEY } from "./database-folder.ts";
+import type { DiskBudget } from "./disk-budget.ts";
+import { ReferenceCount } from "./reference-count.ts";
+import { encodeSnapshot } from "./snapshot-format.ts";
 import {
   bufferedBytesMax,
   finishSwap,
@@ -47,10 +47,10 @@ import {
   readyPath,
   removeQuarantined,
   writeSnapshot,
-} from "./open-folder.js";
-import { PendingBatch, type Write } from "./pending-batch.js";
-import type { KeyBounds, Pair, SnapshotInstallHooks, StateMedium } from "./state-medium.js";
-import { SpaceReclaimer } from "./space-reclaimer.js";
+} from "./open-folder.ts";
+import { PendingBatch, type Write } from "./pending-batch.ts";
+import type { KeyBounds, Pair, SnapshotInstallHooks, StateMedium } from "./state-medium.ts";
+import { SpaceReclaimer } from "./space-reclaimer.ts";
 
 export interface LevelBackendOptions extends OpenFolderOptions {
   readonly clock: Clock;

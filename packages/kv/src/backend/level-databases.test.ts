@@ -4,9 +4,9 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { encodeUtf8 } from "@sagong/base";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { databasesSuite } from "../testing/databases-suite.js";
-import { levelDatabases } from "./level-databases.js";
-import { endOfValidLog } from "./level-log.js";
+import { databasesSuite } from "../testing/databases-suite.ts";
+import { levelDatabases } from "./level-databases.ts";
+import { endOfValidLog } from "./level-log.ts";
 
 databasesSuite("levelDatabases", async () => {
   const dir = await mkdtemp(`${tmpdir()}/sagong-databases-`);

@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { IS_LINUX, renamePath, syncFile, syncFolder } from "@sagong/base/real";
 import type * as Library from "classic-level";
-import { BackendError } from "./backend-error.js";
+import { BackendError } from "./backend-error.ts";
 import type {
   Database,
   DatabaseBatch,
@@ -14,18 +14,18 @@ import type {
   Databases,
   DatabaseSnapshot,
   KeyBounds,
-} from "./databases.js";
+} from "./databases.ts";
 
-import { endOfValidLog } from "./level-log.js";
+import { endOfValidLog } from "./level-log.ts";
 import {
   forLastingIterators,
   type Level,
   mayHaveSplitKeys,
   mergeTables,
   recordOpening,
-} from "./level-versions.js";
-import { nodeDatabaseFiles } from "./node-database-files.js";
-import { createRetriedBatch } from "./level-retry.js";
+} from "./level-versions.ts";
+import { nodeDatabaseFiles } from "./node-database-files.ts";
+import { createRetriedBatch } from "./level-retry.ts";
 
 const require = createRequire(import.meta.url);
 

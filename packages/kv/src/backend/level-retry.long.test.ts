@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { expect, it, onTestFinished } from "vitest";
-import { levelDatabases } from "./level-databases.js";
+import { levelDatabases } from "./level-databases.ts";
 
 const VALUE = randomBytes(50_000);
 

@@ -6,9 +6,9 @@
 import { readdir } from "node:fs/promises";
 import { errorText } from "@sagong/base";
 import { syncFolder } from "@sagong/base/real";
-import { LAST_KEY } from "./database-folder.js";
-import type { DatabaseBatch } from "./databases.js";
-import type { Level } from "./level-versions.js";
+import { LAST_KEY } from "./database-folder.ts";
+import type { DatabaseBatch } from "./databases.ts";
+import type { Level } from "./level-versions.ts";
 
 /** LevelDB's errors have the system's text, but not its code. */
 const DISK_FULL = "No space left on device";

@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { realClock } from "@sagong/base/real";
 import { ClassicLevel } from "classic-level";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { Database } from "./databases.js";
-import { LevelBackend } from "./level-backend.js";
-import { levelDatabases } from "./level-databases.js";
+import type { Database } from "./databases.ts";
+import { LevelBackend } from "./level-backend.ts";
+import { levelDatabases } from "./level-databases.ts";
 
 type Writer = Pick<Database, "batch" | "compactRange">;
 

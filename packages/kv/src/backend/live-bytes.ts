@@ -1,4 +1,4 @@
-import type { BlockReference } from "./block-reference.js";
+import type { BlockReference } from "./block-reference.ts";
 
 /**
  * Counts the referenced bytes in each block file. References in LevelDB and in pending writes both

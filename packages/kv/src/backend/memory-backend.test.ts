@@ -1,5 +1,5 @@
-import { backendSuite } from "../testing/backend-suite.js";
-import { MemoryBackend } from "./memory-backend.js";
+import { backendSuite } from "../testing/backend-suite.ts";
+import { MemoryBackend } from "./memory-backend.ts";
 
 backendSuite("MemoryBackend", async () => {
   const backend = new MemoryBackend();

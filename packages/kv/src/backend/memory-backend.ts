@@ -1,8 +1,8 @@
 /** An in-memory backend for tests of the layers above. It can also show the content that a crash would leave. */
 import { compareText, pushAll } from "@sagong/base";
-import { type Backend, type DeferredWriter, type FileSpan, partOf } from "../mvcc/backend.js";
-import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.js";
-import { MemoryIndexFiles } from "./memory-index-files.js";
+import { type Backend, type DeferredWriter, type FileSpan, partOf } from "../mvcc/backend.ts";
+import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.ts";
+import { MemoryIndexFiles } from "./memory-index-files.ts";
 
 /** An undefined value deletes the key. */
 type Write = readonly [key: string, value: Uint8Array | undefined];

@@ -1,5 +1,5 @@
 import { concatBytes, EMPTY_BYTES, totalByteLength } from "@sagong/base";
-import type { FileSpan, IndexFiles } from "../mvcc/backend.js";
+import type { FileSpan, IndexFiles } from "../mvcc/backend.ts";
 
 /** The files of the key index, for backends in memory. */
 export class MemoryIndexFiles implements IndexFiles {

@@ -1,9 +1,9 @@
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { SnapshotRefusedError } from "@sagong/raft";
 import { describe, expect, it } from "vitest";
-import { backendSuite } from "../testing/backend-suite.js";
-import { MemoryMedium } from "./memory-medium.js";
-import type { Pair } from "./state-medium.js";
+import { backendSuite } from "../testing/backend-suite.ts";
+import { MemoryMedium } from "./memory-medium.ts";
+import type { Pair } from "./state-medium.ts";
 
 async function readAllPairs(medium: MemoryMedium): Promise<Pair[]> {
   const found: Pair[] = [];

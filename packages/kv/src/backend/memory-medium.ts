@@ -10,12 +10,12 @@ import {
   type DeferredWriter,
   type FileSpan,
   partOf,
-} from "../mvcc/backend.js";
-import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.js";
-import { takeFileParts, toFileParts } from "./index-file-parts.js";
-import { MemoryIndexFiles } from "./memory-index-files.js";
-import { decodeSnapshot, encodeSnapshot } from "./snapshot-format.js";
-import type { KeyBounds, Pair, SnapshotInstallHooks, StateMedium } from "./state-medium.js";
+} from "../mvcc/backend.ts";
+import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.ts";
+import { takeFileParts, toFileParts } from "./index-file-parts.ts";
+import { MemoryIndexFiles } from "./memory-index-files.ts";
+import { decodeSnapshot, encodeSnapshot } from "./snapshot-format.ts";
+import type { KeyBounds, Pair, SnapshotInstallHooks, StateMedium } from "./state-medium.ts";
 
 /** Equal to the batch size of level-backend.ts. */
 const GATHER_BYTES = 512 * 1024;

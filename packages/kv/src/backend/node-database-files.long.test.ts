@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { DatabaseFile } from "./databases.js";
-import { nodeDatabaseFiles } from "./node-database-files.js";
+import type { DatabaseFile } from "./databases.ts";
+import { nodeDatabaseFiles } from "./node-database-files.ts";
 
 let dir: string;
 beforeEach(() => {

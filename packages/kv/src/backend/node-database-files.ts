@@ -6,7 +6,7 @@ import { constants, readSync } from "node:fs";
 import { open, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { syncFolder, writeAll } from "@sagong/base/real";
-import type { DatabaseFile, DatabaseFiles } from "./databases.js";
+import type { DatabaseFile, DatabaseFiles } from "./databases.ts";
 
 export function nodeDatabaseFiles(dir: string): DatabaseFiles {
   const path = (name: string): string => join(dir, name);

@@ -2,8 +2,8 @@ import { cp, mkdtemp, readdir, readFile, rm, truncate, writeFile } from "node:fs
 import { tmpdir } from "node:os";
 import { encodeUtf8 } from "@sagong/base";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { levelDatabases } from "./level-databases.js";
-import { isCorruptionError, openFolder } from "./open-folder.js";
+import { levelDatabases } from "./level-databases.ts";
+import { isCorruptionError, openFolder } from "./open-folder.ts";
 
 const KEYS = 200;
 const DAMAGES: Record<string, (path: string, bytes: Buffer) => Promise<void>> = {

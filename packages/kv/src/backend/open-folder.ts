@@ -6,14 +6,14 @@
  *     <dir>.new ──(complete, synced)──▶ <dir>.ready ──(<dir> is removed)──▶ <dir>
  */
 import { errorText } from "@sagong/base";
-import { BackendError } from "./backend-error.js";
-import { BlockFiles } from "./block-files.js";
-import { DatabaseFolder, type DatabaseLocation } from "./database-folder.js";
-import type { Database } from "./databases.js";
-import { DiskIndexFiles } from "./disk-index-files.js";
-import { takeFileParts } from "./index-file-parts.js";
-import { retryWhenFull } from "./retry-when-full.js";
-import { decodeSnapshot } from "./snapshot-format.js";
+import { BackendError } from "./backend-error.ts";
+import { BlockFiles } from "./block-files.ts";
+import { DatabaseFolder, type DatabaseLocation } from "./database-folder.ts";
+import type { Database } from "./databases.ts";
+import { DiskIndexFiles } from "./disk-index-files.ts";
+import { takeFileParts } from "./index-file-parts.ts";
+import { retryWhenFull } from "./retry-when-full.ts";
+import { decodeSnapshot } from "./snapshot-format.ts";
 
 export interface OpenFolderOptions extends DatabaseLocation {
   /**

@@ -2,7 +2,7 @@
  * Writes on their way to the database, in order. Reads are rare here, because the store caches
  * recent writes. So the index by key is built only when the first read comes.
  */
-import { toBinaryString } from "../mvcc/binary-string.js";
+import { toBinaryString } from "../mvcc/binary-string.ts";
 
 export interface Write {
   readonly key: Uint8Array;

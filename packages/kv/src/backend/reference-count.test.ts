@@ -2,11 +2,11 @@ import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { VirtualClock } from "@sagong/base";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { blockKey } from "../mvcc/revision.js";
-import { DatabaseFolder } from "./database-folder.js";
-import { LevelBackend } from "./level-backend.js";
-import { levelDatabases } from "./level-databases.js";
-import { isCorruptionError } from "./open-folder.js";
+import { blockKey } from "../mvcc/revision.ts";
+import { DatabaseFolder } from "./database-folder.ts";
+import { LevelBackend } from "./level-backend.ts";
+import { levelDatabases } from "./level-databases.ts";
+import { isCorruptionError } from "./open-folder.ts";
 
 /** More than a start counts. */
 const BLOCKS = 6_000;

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from "@sagong/base";
-import type { DatabaseFolder } from "./database-folder.js";
+import type { DatabaseFolder } from "./database-folder.ts";
 
 /** The first pause lets the member answer its first requests. */
 const FIRST_PAUSE_MS = 1_000;

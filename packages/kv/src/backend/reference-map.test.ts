@@ -1,8 +1,8 @@
 import { randomBelow, seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { blockKey, KIND_DEAD } from "../mvcc/revision.js";
-import type { BlockReference } from "./block-reference.js";
-import { ReferenceMap } from "./reference-map.js";
+import { blockKey, KIND_DEAD } from "../mvcc/revision.ts";
+import type { BlockReference } from "./block-reference.ts";
+import { ReferenceMap } from "./reference-map.ts";
 
 const KEYS = 1_500;
 /** The revisions cross 2^32. */

@@ -4,8 +4,8 @@
  *
  *     main (8) | sub | file | offset | length
  */
-import { revisionOfKey } from "../mvcc/revision.js";
-import { type BlockReference, isBlockKey } from "./block-reference.js";
+import { revisionOfKey } from "../mvcc/revision.ts";
+import { type BlockReference, isBlockKey } from "./block-reference.ts";
 
 /** The numbers of 32 bits in a row. The first three are its key. */
 const WORDS = 6;

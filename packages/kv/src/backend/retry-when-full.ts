@@ -1,5 +1,5 @@
 import { hasCode } from "@sagong/base";
-import type { DatabaseFiles } from "./databases.js";
+import type { DatabaseFiles } from "./databases.ts";
 
 /**
  * Repeats a write once after `makeRoom`, because another program may fill the disk right after a

@@ -1,7 +1,7 @@
 import { encodeUtf8 } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { decodeSnapshot, encodeSnapshot } from "./snapshot-format.js";
+import { decodeSnapshot, encodeSnapshot } from "./snapshot-format.ts";
 
 type Pair = readonly [Uint8Array, Uint8Array];
 

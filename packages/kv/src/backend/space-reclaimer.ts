@@ -1,6 +1,6 @@
 /** Frees the space of deleted pairs: it empties sparse block files, and merges LevelDB's tables. */
-import type { BlockMove, DatabaseFolder } from "./database-folder.js";
-import { bufferedBytesMax, type OpenFolderOptions } from "./open-folder.js";
+import type { BlockMove, DatabaseFolder } from "./database-folder.ts";
+import { bufferedBytesMax, type OpenFolderOptions } from "./open-folder.ts";
 
 /** The backend, as the reclaimer sees it. */
 interface ReclaimedBackend {

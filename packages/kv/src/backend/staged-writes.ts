@@ -1,5 +1,5 @@
-import { referenceIn } from "./block-reference.js";
-import type { Write } from "./pending-batch.js";
+import { referenceIn } from "./block-reference.ts";
+import type { Write } from "./pending-batch.ts";
 
 /** Maximum memory that LevelDB needs for a pair in addition to its bytes. */
 const PAIR_OVERHEAD_BYTES = 128;

@@ -3,9 +3,9 @@
  * snapshots. `LevelBackend` is the real implementation. An in-memory implementation serves tests
  * that need no disk.
  */
-import type { Backend, Pair } from "../mvcc/backend.js";
-import type { KeyBounds } from "./databases.js";
-import type { DiskBudget } from "./disk-budget.js";
+import type { Backend, Pair } from "../mvcc/backend.ts";
+import type { KeyBounds } from "./databases.ts";
+import type { DiskBudget } from "./disk-budget.ts";
 
 export type { KeyBounds, Pair };
 

@@ -10,13 +10,13 @@
  */
 import type { Clock, Logger } from "@sagong/base";
 import { matchLogWithState } from "@sagong/raft";
-import { readRecordedIdentity, recordHistory, recordSingleMember } from "../cluster/data-dir.js";
-import { idText, randomId } from "../cluster/identity.js";
-import type { StoreConfig } from "../config/store-config.js";
-import { DataDirError } from "../disk/data-dir-error.js";
-import type { MemberDisk } from "../disk/member-disk.js";
-import { History } from "../gen/store.js";
-import { openState } from "../state/open-state.js";
+import { readRecordedIdentity, recordHistory, recordSingleMember } from "../cluster/data-dir.ts";
+import { idText, randomId } from "../cluster/identity.ts";
+import type { StoreConfig } from "../config/store-config.ts";
+import { DataDirError } from "../disk/data-dir-error.ts";
+import type { MemberDisk } from "../disk/member-disk.ts";
+import { History } from "../gen/store.ts";
+import { openState } from "../state/open-state.ts";
 
 interface ForceOptions {
   readonly config: Pick<StoreConfig, "initialAdvertisePeerUrls">;

@@ -1,16 +1,16 @@
 /** Backup functions that do not need a running member. `sagong kv snapshot` uses them. */
-export { DamagedFileError } from "./bolt/damaged-file-error.js";
-export { continuousBackup } from "./history/continuous-backup.js";
-export { forceNewCluster } from "./force-new-cluster.js";
-export { readBackup, type Wanted, withBackup } from "./history/open-backup.js";
-export type { RestorableRange } from "./history/restorable.js";
-export { restoreMember, type RestoreResult } from "./restore-member.js";
-export { saveSnapshot } from "../disk/save-snapshot.js";
-export { type FoundVersion, SnapshotContents, type StoreContents } from "./snapshot-contents.js";
-export { SnapshotFile } from "./snapshot-file.js";
-export { type SnapshotStatus, statusOf } from "./snapshot-status.js";
+export { DamagedFileError } from "./bolt/damaged-file-error.ts";
+export { continuousBackup } from "./history/continuous-backup.ts";
+export { forceNewCluster } from "./force-new-cluster.ts";
+export { readBackup, type Wanted, withBackup } from "./history/open-backup.ts";
+export type { RestorableRange } from "./history/restorable.ts";
+export { restoreMember, type RestoreResult } from "./restore-member.ts";
+export { saveSnapshot } from "../disk/save-snapshot.ts";
+export { type FoundVersion, SnapshotContents, type StoreContents } from "./snapshot-contents.ts";
+export { SnapshotFile } from "./snapshot-file.ts";
+export { type SnapshotStatus, statusOf } from "./snapshot-status.ts";
 // The configuration of the restored member, from the flags of the store
-export { loadStoreConfig } from "../config/load-store-config.js";
+export { loadStoreConfig } from "../config/load-store-config.ts";
 // The data directory of a member that does not run
-export { readRecordedIdentity } from "../cluster/data-dir.js";
-export { nodeMemberDisk } from "../disk/node-member-disk.js";
+export { readRecordedIdentity } from "../cluster/data-dir.ts";
+export { nodeMemberDisk } from "../disk/node-member-disk.ts";

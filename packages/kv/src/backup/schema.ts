@@ -1,5 +1,5 @@
 /** Bucket names and metadata keys in etcd's database, for etcd 3.4 to 3.7. */
-import { viewOf } from "./bolt/page-format.js";
+import { viewOf } from "./bolt/page-format.ts";
 
 export const BUCKET = {
   alarm: "alarm",

@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
 import { concatBytes, decodeUtf8, VirtualClock } from "@sagong/base";
 import { beforeEach, describe, expect, it } from "vitest";
-import { Membership } from "../cluster/membership.js";
-import { KeyValue } from "../gen/kv.js";
-import { StepDriver } from "../state/step-driver.js";
-import { StateFixture } from "../testing/state-fixture.js";
-import { BoltDatabase } from "./bolt/read-database.js";
-import { readRevision } from "../mvcc/etcd-key-bucket.js";
-import { SnapshotStreams } from "./send-snapshot.js";
+import { Membership } from "../cluster/membership.ts";
+import { KeyValue } from "../gen/kv.ts";
+import { StepDriver } from "../state/step-driver.ts";
+import { StateFixture } from "../testing/state-fixture.ts";
+import { BoltDatabase } from "./bolt/read-database.ts";
+import { readRevision } from "../mvcc/etcd-key-bucket.ts";
+import { SnapshotStreams } from "./send-snapshot.ts";
 
 let fixture: StateFixture;
 let clock: VirtualClock;

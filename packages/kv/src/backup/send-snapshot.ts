@@ -5,10 +5,10 @@
  */
 import { createHash } from "node:crypto";
 import { type Clock, ETCD_API_VERSION } from "@sagong/base";
-import { StoreError } from "../errors/store-error.js";
-import type { ResponseHeader, SnapshotResponse } from "../gen/rpc.js";
-import { planDatabase, writeDatabase } from "./bolt/write-database.js";
-import { openSnapshot, type SnapshotState } from "./snapshot-buckets.js";
+import { StoreError } from "../errors/store-error.ts";
+import type { ResponseHeader, SnapshotResponse } from "../gen/rpc.ts";
+import { planDatabase, writeDatabase } from "./bolt/write-database.ts";
+import { openSnapshot, type SnapshotState } from "./snapshot-buckets.ts";
 
 interface SnapshotStreamsOptions extends SnapshotState {
   readonly header: (revision: number) => ResponseHeader;

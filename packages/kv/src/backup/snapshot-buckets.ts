@@ -8,22 +8,22 @@
  * release upgrades automatically.
  */
 import { compareBytes, compareText, encodeUtf8 } from "@sagong/base";
-import type { AuthStore } from "../auth/auth-store.js";
-import { idText } from "../cluster/identity.js";
-import type { Membership } from "../cluster/membership.js";
-import { StoreError } from "../errors/store-error.js";
-import { Role, User } from "../gen/auth.js";
-import type { Member } from "../gen/rpc.js";
-import { LeaseRecord } from "../gen/store.js";
-import type { Lessor } from "../lease/lessor.js";
-import { revisionBytes, encodeBucketEntry } from "../mvcc/etcd-key-bucket.js";
-import { visitRetainedVersions } from "../mvcc/kept-versions.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { END_OF_TURN, type Steps, type Wait } from "../mvcc/steps.js";
-import type { KvStateMachine } from "../state/kv-state-machine.js";
-import type { StepDriver } from "../state/step-driver.js";
-import type { BucketSource, Pair } from "./bolt/write-database.js";
-import { AUTH, BUCKET, META, numberBytes } from "./schema.js";
+import type { AuthStore } from "../auth/auth-store.ts";
+import { idText } from "../cluster/identity.ts";
+import type { Membership } from "../cluster/membership.ts";
+import { StoreError } from "../errors/store-error.ts";
+import { Role, User } from "../gen/auth.ts";
+import type { Member } from "../gen/rpc.ts";
+import { LeaseRecord } from "../gen/store.ts";
+import type { Lessor } from "../lease/lessor.ts";
+import { revisionBytes, encodeBucketEntry } from "../mvcc/etcd-key-bucket.ts";
+import { visitRetainedVersions } from "../mvcc/kept-versions.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import { END_OF_TURN, type Steps, type Wait } from "../mvcc/steps.ts";
+import type { KvStateMachine } from "../state/kv-state-machine.ts";
+import type { StepDriver } from "../state/step-driver.ts";
+import type { BucketSource, Pair } from "./bolt/write-database.ts";
+import { AUTH, BUCKET, META, numberBytes } from "./schema.ts";
 
 export interface SnapshotState {
   readonly store: MvccStore;

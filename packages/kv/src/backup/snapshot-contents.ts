@@ -4,16 +4,16 @@
  */
 import { decodeUtf8 } from "@sagong/base";
 import { MessageDecodeError, type MessageType } from "@sagong/rpc/message";
-import { Role, User } from "../gen/auth.js";
-import { AuthState, LeaseRecord } from "../gen/store.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import { readRevision } from "../mvcc/etcd-key-bucket.js";
-import type { Version } from "../mvcc/version-bytes.js";
-import { KeyValue } from "../gen/kv.js";
-import { DamagedFileError } from "./bolt/damaged-file-error.js";
-import { viewOf } from "./bolt/page-format.js";
-import type { BoltDatabase } from "./bolt/read-database.js";
-import { AUTH, BUCKET, META } from "./schema.js";
+import { Role, User } from "../gen/auth.ts";
+import { AuthState, LeaseRecord } from "../gen/store.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import { readRevision } from "../mvcc/etcd-key-bucket.ts";
+import type { Version } from "../mvcc/version-bytes.ts";
+import { KeyValue } from "../gen/kv.ts";
+import { DamagedFileError } from "./bolt/damaged-file-error.ts";
+import { viewOf } from "./bolt/page-format.ts";
+import type { BoltDatabase } from "./bolt/read-database.ts";
+import { AUTH, BUCKET, META } from "./schema.ts";
 
 export interface FoundVersion {
   readonly sub: number;

@@ -6,8 +6,8 @@ import { createHash } from "node:crypto";
 import { type FileHandle, open } from "node:fs/promises";
 import { readSync } from "node:fs";
 import { toHex } from "@sagong/base";
-import { DamagedFileError } from "./bolt/damaged-file-error.js";
-import { BoltDatabase } from "./bolt/read-database.js";
+import { DamagedFileError } from "./bolt/damaged-file-error.ts";
+import { BoltDatabase } from "./bolt/read-database.ts";
 
 const HASH_BYTES = 32;
 /** A database consists of whole pages. Any remaining bytes are the hash. */

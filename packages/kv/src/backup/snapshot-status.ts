@@ -1,8 +1,8 @@
 /** Computes the output of `snapshot status` by etcd's rules. The hash covers all buckets with their pairs. */
 import { crc32c, encodeUtf8 } from "@sagong/base";
-import { readRevision } from "../mvcc/etcd-key-bucket.js";
-import { BUCKET } from "./schema.js";
-import type { SnapshotFile } from "./snapshot-file.js";
+import { readRevision } from "../mvcc/etcd-key-bucket.ts";
+import { BUCKET } from "./schema.ts";
+import type { SnapshotFile } from "./snapshot-file.ts";
 
 export interface SnapshotStatus {
   readonly hash: number;

@@ -3,9 +3,9 @@ import { encodeUtf8 } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createMemoryChannel, implement, RpcError, StatusCode } from "@sagong/rpc";
 import { describe, expect, it, vi } from "vitest";
-import { Event, KeyValue } from "../gen/kv.js";
-import { KvService, PutResponse, ResponseHeader, WatchResponse, WatchService } from "../gen/rpc.js";
-import { createEtcdClient } from "./create-etcd-client.js";
+import { Event, KeyValue } from "../gen/kv.ts";
+import { KvService, PutResponse, ResponseHeader, WatchResponse, WatchService } from "../gen/rpc.ts";
+import { createEtcdClient } from "./create-etcd-client.ts";
 
 const clock = realClock();
 

@@ -38,11 +38,11 @@ import {
   WatchProgressRequest,
   type WatchResponse,
   WatchService,
-} from "../gen/rpc.js";
-import { Endpoints, type RetryPolicy } from "./endpoints.js";
-import { asEtcdError } from "./etcd-error.js";
-import { FragmentAssembler } from "./fragments.js";
-import { LeaderSearch } from "./leader-search.js";
+} from "../gen/rpc.ts";
+import { Endpoints, type RetryPolicy } from "./endpoints.ts";
+import { asEtcdError } from "./etcd-error.ts";
+import { FragmentAssembler } from "./fragments.ts";
+import { LeaderSearch } from "./leader-search.ts";
 import {
   type ClientCallOptions,
   CompactedError,
@@ -50,8 +50,8 @@ import {
   type StoreWatch,
   type WatchBatch,
   type WatchSpec,
-} from "./etcd-client.js";
-import { type Credentials, UserChannel } from "./user-channel.js";
+} from "./etcd-client.ts";
+import { type Credentials, UserChannel } from "./user-channel.ts";
 
 export interface EtcdClientOptions {
   /** URLs such as `http://host:port`. Either `endpoints` or `channels` is required. */

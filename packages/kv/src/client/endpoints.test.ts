@@ -1,7 +1,7 @@
 import { realClock } from "@sagong/base/real";
 import { createMemoryChannel } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import { Endpoints } from "./endpoints.js";
+import { Endpoints } from "./endpoints.ts";
 
 const clock = realClock();
 const connect = () => createMemoryChannel([], { clock });

@@ -4,8 +4,8 @@
  */
 import { type Clock, delay } from "@sagong/base";
 import { type Channel, NO_CONNECTION, RpcError, StatusCode } from "@sagong/rpc";
-import { ETCD_ERRORS } from "../errors/etcd-errors.js";
-import { asEtcdError } from "./etcd-error.js";
+import { ETCD_ERRORS } from "../errors/etcd-errors.ts";
+import { asEtcdError } from "./etcd-error.ts";
 
 interface EndpointsDependencies {
   readonly clock: Clock;

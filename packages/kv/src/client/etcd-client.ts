@@ -27,8 +27,8 @@ import type {
   StatusResponse,
   TxnRequest,
   TxnResponse,
-} from "../gen/rpc.js";
-import type { Event } from "../gen/kv.js";
+} from "../gen/rpc.ts";
+import type { Event } from "../gen/kv.ts";
 import type { MethodDescriptor } from "@sagong/rpc";
 
 export interface ClientCallOptions {

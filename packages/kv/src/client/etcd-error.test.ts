@@ -1,6 +1,6 @@
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { expect, it } from "vitest";
-import { asEtcdError, EtcdError } from "./etcd-error.js";
+import { asEtcdError, EtcdError } from "./etcd-error.ts";
 
 it("asEtcdError() identifies an error by its text, regardless of its status", () => {
   for (const text of [

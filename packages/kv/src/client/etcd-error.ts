@@ -1,7 +1,7 @@
 /** Maps the store's errors to names. gRPC provides only a status and a message. */
 import { errorText } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
-import { ETCD_ERRORS, type EtcdErrorCode } from "../errors/etcd-errors.js";
+import { ETCD_ERRORS, type EtcdErrorCode } from "../errors/etcd-errors.ts";
 
 export type { EtcdErrorCode };
 

@@ -1,6 +1,6 @@
-import { type Shortage, SHORTAGE_TEXTS } from "../errors/space-shortage.js";
-import type { StatusResponse } from "../gen/rpc.js";
-import { hasReachedQuota } from "./has-reached-quota.js";
+import { type Shortage, SHORTAGE_TEXTS } from "../errors/space-shortage.ts";
+import type { StatusResponse } from "../gen/rpc.ts";
+import { hasReachedQuota } from "./has-reached-quota.ts";
 
 /**
  * Returns the resource that has run out while the alarm NOSPACE is on. "other-files" means that

@@ -4,8 +4,8 @@
  * only the memory of one fragment and one transaction. A client that resumes after a revision is
  * sure to have all events of that revision.
  */
-import type { Event } from "../gen/kv.js";
-import type { WatchResponse } from "../gen/rpc.js";
+import type { Event } from "../gen/kv.ts";
+import type { WatchResponse } from "../gen/rpc.ts";
 
 export class FragmentAssembler {
   /** Events of the last revision, which may be incomplete. */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { hasReachedQuota } from "./has-reached-quota.js";
+import { hasReachedQuota } from "./has-reached-quota.ts";
 
 const MIB = 1024 * 1024;
 

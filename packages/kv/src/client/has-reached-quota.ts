@@ -1,4 +1,4 @@
-import type { StatusResponse } from "../gen/rpc.js";
+import type { StatusResponse } from "../gen/rpc.ts";
 
 /** The alarm NOSPACE is raised by the first request that does not fit, before the quota is used up. */
 const FULL_SHARE = 0.9;

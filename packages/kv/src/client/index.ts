@@ -1,5 +1,5 @@
 /** The client of the store, and etcd's messages and services that it uses. */
-export { createEtcdClient, type EtcdClientOptions } from "./create-etcd-client.js";
+export { createEtcdClient, type EtcdClientOptions } from "./create-etcd-client.ts";
 export {
   type ClientCallOptions,
   CompactedError,
@@ -7,20 +7,20 @@ export {
   type StoreWatch,
   type WatchBatch,
   type WatchSpec,
-} from "./etcd-client.js";
-export { wasNotSent } from "./endpoints.js";
-export { EtcdError, type EtcdErrorCode, isEtcdError } from "./etcd-error.js";
-export { createReloadingReader } from "../tls/reload-files.js";
-export { FULL_ALONE_TEXT } from "../errors/space-shortage.js";
-export { findShortage } from "./find-shortage.js";
-export { hasReachedQuota } from "./has-reached-quota.js";
-export { namespacedClient } from "./namespaced-client.js";
-export type { Credentials } from "./user-channel.js";
-export { leave, Queue, setValue, type JoinResult } from "./queue.js";
+} from "./etcd-client.ts";
+export { wasNotSent } from "./endpoints.ts";
+export { EtcdError, type EtcdErrorCode, isEtcdError } from "./etcd-error.ts";
+export { createReloadingReader } from "../tls/reload-files.ts";
+export { FULL_ALONE_TEXT } from "../errors/space-shortage.ts";
+export { findShortage } from "./find-shortage.ts";
+export { hasReachedQuota } from "./has-reached-quota.ts";
+export { namespacedClient } from "./namespaced-client.ts";
+export type { Credentials } from "./user-channel.ts";
+export { leave, Queue, setValue, type JoinResult } from "./queue.ts";
 // Messages of the client
-export { Permission, PermissionType } from "../gen/auth.js";
-export { FollowService, type FollowStatus } from "../gen/follow.js";
-export { Event, EventType, KeyValue } from "../gen/kv.js";
+export { Permission, PermissionType } from "../gen/auth.ts";
+export { FollowService, type FollowStatus } from "../gen/follow.ts";
+export { Event, EventType, KeyValue } from "../gen/kv.ts";
 export {
   AlarmAction,
   AlarmRequest,
@@ -93,4 +93,4 @@ export {
   WatchCreateRequest,
   WatchRequest,
   WatchResponse,
-} from "../gen/rpc.js";
+} from "../gen/rpc.ts";

@@ -14,8 +14,8 @@ import {
   StatusResponse,
   WatchResponse,
   WatchService,
-} from "../gen/rpc.js";
-import { createEtcdClient } from "./create-etcd-client.js";
+} from "../gen/rpc.ts";
+import { createEtcdClient } from "./create-etcd-client.ts";
 
 const clock = realClock();
 const refuse = (): never => {

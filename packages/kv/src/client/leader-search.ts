@@ -6,8 +6,8 @@
  */
 import type { Clock, Timer } from "@sagong/base";
 import type { Channel } from "@sagong/rpc";
-import { MaintenanceService, type ResponseHeader, StatusRequest } from "../gen/rpc.js";
-import type { Endpoints, RetryPolicy } from "./endpoints.js";
+import { MaintenanceService, type ResponseHeader, StatusRequest } from "../gen/rpc.ts";
+import type { Endpoints, RetryPolicy } from "./endpoints.ts";
 
 /** Timeout for a member's status. A slower member is not preferred. */
 const ANSWER_LIMIT_MS = 1_000;

@@ -3,7 +3,7 @@
  * Locks, elections and transactions on this client are in the namespace, too.
  */
 import { concatBytes, prefixEnd, startsWithBytes } from "@sagong/base";
-import type { Event, KeyValue } from "../gen/kv.js";
+import type { Event, KeyValue } from "../gen/kv.ts";
 import {
   type Compare,
   DeleteRangeRequest,
@@ -16,8 +16,8 @@ import {
   type ResponseOp,
   TxnRequest,
   type TxnResponse,
-} from "../gen/rpc.js";
-import type { EtcdClient, StoreWatch, WatchBatch } from "./etcd-client.js";
+} from "../gen/rpc.ts";
+import type { EtcdClient, StoreWatch, WatchBatch } from "./etcd-client.ts";
 
 /** Closing the returned client also closes `client`. `call()` forwards requests unchanged. */
 export function namespacedClient(client: EtcdClient, prefix: Uint8Array): EtcdClient {

@@ -8,8 +8,8 @@
  */
 import { concatBytes, encodeUtf8, prefixEnd } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
-import { CompactedError, type EtcdClient, type WatchSpec } from "./etcd-client.js";
-import { EventType, type KeyValue } from "../gen/kv.js";
+import { CompactedError, type EtcdClient, type WatchSpec } from "./etcd-client.ts";
+import { EventType, type KeyValue } from "../gen/kv.ts";
 import {
   Compare,
   CompareResult,
@@ -22,7 +22,7 @@ import {
   SortOrder,
   SortTarget,
   type TxnResponse,
-} from "../gen/rpc.js";
+} from "../gen/rpc.ts";
 
 /** A key in a queue. */
 export interface QueueEntry {

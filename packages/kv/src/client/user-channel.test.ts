@@ -15,8 +15,8 @@ import {
   RangeResponse,
   WatchResponse,
   WatchService,
-} from "../gen/rpc.js";
-import { UserChannel } from "./user-channel.js";
+} from "../gen/rpc.ts";
+import { UserChannel } from "./user-channel.ts";
 
 const USER = { name: "alice", password: "wonder" };
 

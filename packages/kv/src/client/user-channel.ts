@@ -12,8 +12,8 @@ import {
   RpcError,
   StatusCode,
 } from "@sagong/rpc";
-import { AuthenticateRequest, AuthService, type WatchResponse } from "../gen/rpc.js";
-import { isEtcdError } from "./etcd-error.js";
+import { AuthenticateRequest, AuthService, type WatchResponse } from "../gen/rpc.ts";
+import { isEtcdError } from "./etcd-error.ts";
 
 export interface Credentials {
   readonly name: string;

@@ -11,10 +11,10 @@ import {
   type ServiceImplementation,
   StatusCode,
 } from "@sagong/rpc";
-import { BootstrapRequest, BootstrapResponse } from "../gen/store.js";
-import type { BootstrapAnswer } from "./decide-bootstrap.js";
-import { type ClusterIdentity, idText } from "./identity.js";
-import type { MemberHistory } from "./member-history.js";
+import { BootstrapRequest, BootstrapResponse } from "../gen/store.ts";
+import type { BootstrapAnswer } from "./decide-bootstrap.ts";
+import { type ClusterIdentity, idText } from "./identity.ts";
+import type { MemberHistory } from "./member-history.ts";
 
 const BootstrapService: {
   readonly name: string;

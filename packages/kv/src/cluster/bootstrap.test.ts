@@ -2,9 +2,9 @@ import { silentLogger, VirtualClock } from "@sagong/base";
 import type { LogPosition } from "@sagong/raft";
 import { createMemoryChannel } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import { createBootstrapService } from "./bootstrap-service.js";
-import { Bootstrap } from "./bootstrap.js";
-import type { ClusterIdentity } from "./identity.js";
+import { createBootstrapService } from "./bootstrap-service.ts";
+import { Bootstrap } from "./bootstrap.ts";
+import type { ClusterIdentity } from "./identity.ts";
 
 const IDENTITY: ClusterIdentity = {
   clusterId: 9n,

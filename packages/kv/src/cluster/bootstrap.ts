@@ -14,18 +14,18 @@ import {
 } from "@sagong/base";
 import type { LogPosition } from "@sagong/raft";
 import type { Channel } from "@sagong/rpc";
-import { DataDirError } from "../disk/data-dir-error.js";
-import { StoreError } from "../errors/store-error.js";
-import type { Gate } from "../rpc/gate-calls.js";
-import { queryBootstrap } from "./bootstrap-service.js";
+import { DataDirError } from "../disk/data-dir-error.ts";
+import { StoreError } from "../errors/store-error.ts";
+import type { Gate } from "../rpc/gate-calls.ts";
+import { queryBootstrap } from "./bootstrap-service.ts";
 import {
   type BootstrapAnswer,
   type BootstrapInput,
   commonHistory,
   decideBootstrap,
-} from "./decide-bootstrap.js";
-import type { ClusterIdentity, MemberIdentity } from "./identity.js";
-import type { MemberHistory } from "./member-history.js";
+} from "./decide-bootstrap.ts";
+import type { ClusterIdentity, MemberIdentity } from "./identity.ts";
+import type { MemberHistory } from "./member-history.ts";
 
 interface BootstrapOptions {
   readonly identity: ClusterIdentity;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Member } from "../gen/rpc.js";
+import type { Member } from "../gen/rpc.ts";
 import {
   checkAdd,
   checkPromote,
@@ -7,7 +7,7 @@ import {
   checkUpdate,
   type ClusterView,
   DEFAULT_RULES,
-} from "./check-reconfiguration.js";
+} from "./check-reconfiguration.ts";
 
 const member = (id: bigint, fields: Partial<Member> = {}): Member => ({
   id,

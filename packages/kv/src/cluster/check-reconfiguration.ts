@@ -4,8 +4,8 @@
  * checks (`--strict-reconfig-check`) prevent a change that would cost the cluster its majority.
  * Without them, the operator is responsible.
  */
-import { StoreError } from "../errors/store-error.js";
-import type { Member } from "../gen/rpc.js";
+import { StoreError } from "../errors/store-error.ts";
+import type { Member } from "../gen/rpc.ts";
 
 export interface ReconfigurationRules {
   readonly isStrict: boolean;

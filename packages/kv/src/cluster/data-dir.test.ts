@@ -2,11 +2,11 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { loadStoreConfig } from "../config/load-store-config.js";
-import type { MemberDisk } from "../disk/member-disk.js";
-import { nodeMemberDisk } from "../disk/node-member-disk.js";
-import { claimDataDir, hasIdentity, identityOf, recordRefusal } from "./data-dir.js";
-import { type ClusterIdentity, deriveIdentity } from "./identity.js";
+import { loadStoreConfig } from "../config/load-store-config.ts";
+import type { MemberDisk } from "../disk/member-disk.ts";
+import { nodeMemberDisk } from "../disk/node-member-disk.ts";
+import { claimDataDir, hasIdentity, identityOf, recordRefusal } from "./data-dir.ts";
+import { type ClusterIdentity, deriveIdentity } from "./identity.ts";
 
 let root: string;
 let disk: MemberDisk;

@@ -5,11 +5,11 @@
  */
 import { assertDefined } from "@sagong/base";
 import type { LogPosition } from "@sagong/raft";
-import type { StoreConfig } from "../config/store-config.js";
-import { DataDirError } from "../disk/data-dir-error.js";
-import type { MemberDisk } from "../disk/member-disk.js";
-import { History } from "../gen/store.js";
-import { type ClusterIdentity, deriveIdentity, idText, type MemberIdentity } from "./identity.js";
+import type { StoreConfig } from "../config/store-config.ts";
+import { DataDirError } from "../disk/data-dir-error.ts";
+import type { MemberDisk } from "../disk/member-disk.ts";
+import { History } from "../gen/store.ts";
+import { type ClusterIdentity, deriveIdentity, idText, type MemberIdentity } from "./identity.ts";
 
 /**
  * Returns the identity of the configured member. As in etcd, ids are fixed at the first start,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type BootstrapAnswer, type BootstrapInput, decideBootstrap } from "./decide-bootstrap.js";
+import { type BootstrapAnswer, type BootstrapInput, decideBootstrap } from "./decide-bootstrap.ts";
 
 const silent: BootstrapAnswer = { kind: "silent", why: "refused" };
 const fresh: BootstrapAnswer = { kind: "new" };

@@ -27,8 +27,8 @@
  * never started), and the members with data are silent. That looks like a new group.
  */
 import { furthestLogPoint, type LogPosition, majorityOf } from "@sagong/raft";
-import type { History } from "../gen/store.js";
-import { EMPTY_HISTORY, findConflict, mergeHistories } from "./history.js";
+import type { History } from "../gen/store.ts";
+import { EMPTY_HISTORY, findConflict, mergeHistories } from "./history.ts";
 
 export type BootstrapAnswer =
   /** The peer gave no usable answer. `why` is used in messages. */

@@ -3,12 +3,12 @@ import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { afterEach, describe, expect, it } from "vitest";
-import { loadStoreConfig } from "../config/load-store-config.js";
-import type { StoreConfig } from "../config/store-config.js";
-import { memoryMemberDisk } from "../disk/memory-member-disk.js";
-import { claimDataDir } from "./data-dir.js";
-import { type NameService, withDiscoveredMembers } from "./discover-members.js";
-import { deriveIdentity } from "./identity.js";
+import { loadStoreConfig } from "../config/load-store-config.ts";
+import type { StoreConfig } from "../config/store-config.ts";
+import { memoryMemberDisk } from "../disk/memory-member-disk.ts";
+import { claimDataDir } from "./data-dir.ts";
+import { type NameService, withDiscoveredMembers } from "./discover-members.ts";
+import { deriveIdentity } from "./identity.ts";
 
 const AROUND = { logger: silentLogger, clock: new VirtualClock() };
 const SRV = 33;

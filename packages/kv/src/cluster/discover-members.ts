@@ -11,13 +11,13 @@ import {
   describeMismatch,
   type DiscoverySrv,
   type InitialMember,
-} from "../config/flags/clustering.js";
-import type { DiscoveryService } from "../config/flags/discovery.js";
-import { checkStoreConfig, type StoreConfig } from "../config/store-config.js";
-import type { MemberDisk } from "../disk/member-disk.js";
-import { nodeMemberDisk } from "../disk/node-member-disk.js";
-import { readRecordedIdentity } from "./data-dir.js";
-import type { RegistrationDependencies } from "./register-member.js";
+} from "../config/flags/clustering.ts";
+import type { DiscoveryService } from "../config/flags/discovery.ts";
+import { checkStoreConfig, type StoreConfig } from "../config/store-config.ts";
+import type { MemberDisk } from "../disk/member-disk.ts";
+import { nodeMemberDisk } from "../disk/node-member-disk.ts";
+import { readRecordedIdentity } from "./data-dir.ts";
+import type { RegistrationDependencies } from "./register-member.ts";
 
 export interface NameService {
   /** Rejects if there is no such record. */
@@ -63,7 +63,7 @@ async function askService(
   surroundings: DiscoveryDependencies,
 ): Promise<StoreConfig> {
   // Imported late: most members need no client.
-  const { registerMember } = await import("./register-member.js");
+  const { registerMember } = await import("./register-member.ts");
   return { ...config, initialCluster: await registerMember(config, service, surroundings) };
 }
 

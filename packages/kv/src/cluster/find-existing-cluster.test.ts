@@ -1,11 +1,11 @@
 import { createLogger, type LogRecord, VirtualClock } from "@sagong/base";
 import { createMemoryChannel, implement, type ServiceImplementation } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import { loadStoreConfig } from "../config/load-store-config.js";
-import type { StoreConfig } from "../config/store-config.js";
-import { ClusterService, type MemberListRequest } from "../gen/rpc.js";
-import { createJoiningMemberService, findExistingCluster } from "./find-existing-cluster.js";
-import { deriveIdentity } from "./identity.js";
+import { loadStoreConfig } from "../config/load-store-config.ts";
+import type { StoreConfig } from "../config/store-config.ts";
+import { ClusterService, type MemberListRequest } from "../gen/rpc.ts";
+import { createJoiningMemberService, findExistingCluster } from "./find-existing-cluster.ts";
+import { deriveIdentity } from "./identity.ts";
 
 const CLUSTER = "a=http://h:1,b=http://h:2,c=http://h:3";
 

@@ -14,16 +14,16 @@
  */
 import { type Clock, delay, type Logger } from "@sagong/base";
 import type { Channel, ServiceImplementation } from "@sagong/rpc";
-import type { StoreConfig } from "../config/store-config.js";
-import { DataDirError } from "../disk/data-dir-error.js";
+import type { StoreConfig } from "../config/store-config.ts";
+import { DataDirError } from "../disk/data-dir-error.ts";
 import {
   ClusterService,
   type Member,
   type MemberListRequest,
   type MemberListResponse,
-} from "../gen/rpc.js";
-import { queryBootstrap, createBootstrapService } from "./bootstrap-service.js";
-import { type ClusterIdentity, deriveIdentity, type MemberIdentity } from "./identity.js";
+} from "../gen/rpc.ts";
+import { queryBootstrap, createBootstrapService } from "./bootstrap-service.ts";
+import { type ClusterIdentity, deriveIdentity, type MemberIdentity } from "./identity.ts";
 
 interface FindClusterOptions {
   readonly connectPeer: (peer: MemberIdentity) => Channel | undefined;

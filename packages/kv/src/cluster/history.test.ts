@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { History } from "../gen/store.js";
-import { type BootstrapAnswer, decideBootstrap } from "./decide-bootstrap.js";
-import { EMPTY_HISTORY, findConflict, FROM_ETCD, hasLeftEtcd, mergeHistories } from "./history.js";
+import { History } from "../gen/store.ts";
+import { type BootstrapAnswer, decideBootstrap } from "./decide-bootstrap.ts";
+import { EMPTY_HISTORY, findConflict, FROM_ETCD, hasLeftEtcd, mergeHistories } from "./history.ts";
 
 /** One of three members, whose etcd has committed in `term`. */
 function takenOver(memberId: bigint, term: number, more: Partial<History> = {}): History {

@@ -14,8 +14,8 @@
  *
  * A cluster that began empty has the empty history. So has one of release 0.3.0 or earlier.
  */
-import { History } from "../gen/store.js";
-import { idText } from "./identity.js";
+import { History } from "../gen/store.ts";
+import { idText } from "./identity.ts";
 
 export const EMPTY_HISTORY: History = History.create();
 /** The origin of every history that began with a takeover. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { loadStoreConfig } from "../config/load-store-config.js";
-import { deriveIdentity, idText } from "./identity.js";
+import { loadStoreConfig } from "../config/load-store-config.ts";
+import { deriveIdentity, idText } from "./identity.ts";
 
 function identityOf(...args: string[]) {
   const loaded = loadStoreConfig(args, {});

@@ -5,7 +5,7 @@
  * ascending order. An https URL counts as http, so a cluster keeps its ids when it changes to TLS.
  */
 import { createHash, randomBytes } from "node:crypto";
-import type { StoreConfig } from "../config/store-config.js";
+import type { StoreConfig } from "../config/store-config.ts";
 
 export interface MemberIdentity {
   readonly id: bigint;

@@ -14,7 +14,7 @@ import {
   type RaftNode,
 } from "@sagong/raft";
 import type { Channel } from "@sagong/rpc";
-import { StoreError } from "../errors/store-error.js";
+import { StoreError } from "../errors/store-error.ts";
 import {
   ClusterService,
   type Member,
@@ -27,8 +27,8 @@ import {
   type MemberUpdateRequest,
   type MemberUpdateResponse,
   type ResponseHeader,
-} from "../gen/rpc.js";
-import { MemberChange } from "../gen/store.js";
+} from "../gen/rpc.ts";
+import { MemberChange } from "../gen/store.ts";
 import {
   checkAdd,
   checkPromote,
@@ -36,8 +36,8 @@ import {
   checkUpdate,
   type ClusterView,
   type ReconfigurationRules,
-} from "./check-reconfiguration.js";
-import type { Membership } from "./membership.js";
+} from "./check-reconfiguration.ts";
+import type { Membership } from "./membership.ts";
 
 interface MemberChangesOptions {
   readonly memberId: bigint;

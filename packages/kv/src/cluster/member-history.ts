@@ -1,10 +1,10 @@
 /** A running member's history (history.ts). What a peer adds to it is on disk before that peer is heard. */
 import { equalBytes } from "@sagong/base";
 import type { PeerCheck } from "@sagong/raft";
-import type { MemberDisk } from "../disk/member-disk.js";
-import { History } from "../gen/store.js";
-import { readHistory, recordHistory } from "./data-dir.js";
-import { EMPTY_HISTORY, findConflict, hasLeftEtcd, mergeHistories } from "./history.js";
+import type { MemberDisk } from "../disk/member-disk.ts";
+import { History } from "../gen/store.ts";
+import { readHistory, recordHistory } from "./data-dir.ts";
+import { EMPTY_HISTORY, findConflict, hasLeftEtcd, mergeHistories } from "./history.ts";
 
 const CURE =
   "Keep the members that have the right data. Move the data directory of each other member " +

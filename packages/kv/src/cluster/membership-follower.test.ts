@@ -1,10 +1,10 @@
 import { VirtualClock } from "@sagong/base";
 import { type ConfState, encodeChange, type PeerAddress } from "@sagong/raft";
 import { expect, it } from "vitest";
-import { MemoryBackend } from "../backend/memory-backend.js";
-import { MemberChange } from "../gen/store.js";
-import { MembershipFollower, type MembershipFollowerOptions } from "./membership-follower.js";
-import { Membership } from "./membership.js";
+import { MemoryBackend } from "../backend/memory-backend.ts";
+import { MemberChange } from "../gen/store.ts";
+import { MembershipFollower, type MembershipFollowerOptions } from "./membership-follower.ts";
+import { Membership } from "./membership.ts";
 
 const at = (id: bigint): string => `http://h:${id}`;
 

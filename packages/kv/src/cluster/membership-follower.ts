@@ -11,11 +11,11 @@
  */
 import { type Clock, TaskGroup, type Timer } from "@sagong/base";
 import { ProposalRefusedError, type RaftNode, type Transport } from "@sagong/raft";
-import type { MemberDisk } from "../disk/member-disk.js";
-import { MemberChange } from "../gen/store.js";
-import { recordMembers, recordRefusal } from "./data-dir.js";
-import { type ClusterIdentity, idText } from "./identity.js";
-import type { Membership } from "./membership.js";
+import type { MemberDisk } from "../disk/member-disk.ts";
+import { MemberChange } from "../gen/store.ts";
+import { recordMembers, recordRefusal } from "./data-dir.ts";
+import { type ClusterIdentity, idText } from "./identity.ts";
+import type { Membership } from "./membership.ts";
 
 /** The member was removed. The message tells the operator what to do. */
 export class MemberRemovedError extends Error {

@@ -1,9 +1,9 @@
 import { type ConfState, encodeChange } from "@sagong/raft";
 import { describe, expect, it } from "vitest";
-import { MemoryBackend } from "../backend/memory-backend.js";
-import { type MemberAttributes, MemberChange } from "../gen/store.js";
-import type { ClusterIdentity } from "./identity.js";
-import { Membership } from "./membership.js";
+import { MemoryBackend } from "../backend/memory-backend.ts";
+import { type MemberAttributes, MemberChange } from "../gen/store.ts";
+import type { ClusterIdentity } from "./identity.ts";
+import { Membership } from "./membership.ts";
 
 const identity: ClusterIdentity = {
   clusterId: 1n,

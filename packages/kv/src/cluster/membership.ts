@@ -7,11 +7,11 @@
  */
 import { equalBytes } from "@sagong/base";
 import { type ConfState, type Entry, readChange } from "@sagong/raft";
-import type { Member } from "../gen/rpc.js";
-import { GroupRecord, MemberAttributes, MemberChange } from "../gen/store.js";
-import { type Backend, GROUP_KEY, SPACE_MEMBER } from "../mvcc/backend.js";
-import { decodeWithChecksum, sealValue } from "../mvcc/checksummed-value.js";
-import type { ClusterIdentity } from "./identity.js";
+import type { Member } from "../gen/rpc.ts";
+import { GroupRecord, MemberAttributes, MemberChange } from "../gen/store.ts";
+import { type Backend, GROUP_KEY, SPACE_MEMBER } from "../mvcc/backend.ts";
+import { decodeWithChecksum, sealValue } from "../mvcc/checksummed-value.ts";
+import type { ClusterIdentity } from "./identity.ts";
 
 export class Membership {
   readonly #identity: ClusterIdentity;

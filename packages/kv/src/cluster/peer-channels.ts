@@ -4,8 +4,8 @@
  */
 import { errorText, type Logger } from "@sagong/base";
 import type { Channel } from "@sagong/rpc";
-import type { MemberIdentity } from "./identity.js";
-import type { Membership } from "./membership.js";
+import type { MemberIdentity } from "./identity.ts";
+import type { Membership } from "./membership.ts";
 
 interface PeerChannelsOptions {
   readonly membership: Pick<Membership, "list">;

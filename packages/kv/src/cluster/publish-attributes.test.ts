@@ -1,10 +1,10 @@
 import { errorText, silentLogger, VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { MemoryBackend } from "../backend/memory-backend.js";
-import type { MemberAttributes } from "../gen/store.js";
-import type { ClusterIdentity } from "./identity.js";
-import { Membership } from "./membership.js";
-import { publishAttributes } from "./publish-attributes.js";
+import { MemoryBackend } from "../backend/memory-backend.ts";
+import type { MemberAttributes } from "../gen/store.ts";
+import type { ClusterIdentity } from "./identity.ts";
+import { Membership } from "./membership.ts";
+import { publishAttributes } from "./publish-attributes.ts";
 
 const identity: ClusterIdentity = {
   clusterId: 1n,

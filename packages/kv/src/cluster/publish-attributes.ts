@@ -1,7 +1,7 @@
 /** Publishes a member's name and client URLs to the cluster when the member starts. */
 import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
-import type { MemberAttributes } from "../gen/store.js";
-import type { Membership } from "./membership.js";
+import type { MemberAttributes } from "../gen/store.ts";
+import type { Membership } from "./membership.ts";
 
 interface PublishOptions {
   readonly membership: Membership;

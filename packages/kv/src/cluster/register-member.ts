@@ -13,13 +13,13 @@ import {
   type Logger,
   prefixEnd,
 } from "@sagong/base";
-import { createEtcdClient } from "../client/create-etcd-client.js";
-import type { EtcdClient } from "../client/etcd-client.js";
-import { type InitialMember, parseMembers } from "../config/flags/clustering.js";
-import type { DiscoveryService } from "../config/flags/discovery.js";
-import { readFlagFile } from "../config/read-flag-file.js";
-import type { StoreConfig } from "../config/store-config.js";
-import { deriveIdentity, idText } from "./identity.js";
+import { createEtcdClient } from "../client/create-etcd-client.ts";
+import type { EtcdClient } from "../client/etcd-client.ts";
+import { type InitialMember, parseMembers } from "../config/flags/clustering.ts";
+import type { DiscoveryService } from "../config/flags/discovery.ts";
+import { readFlagFile } from "../config/read-flag-file.ts";
+import type { StoreConfig } from "../config/store-config.ts";
+import { deriveIdentity, idText } from "./identity.ts";
 
 export interface RegistrationDependencies {
   readonly clock: Clock;

@@ -3,8 +3,8 @@
  * or are those of 3.7.1.
  */
 import { describe, expect, it } from "vitest";
-import { FLAG_KINDS } from "./flag-table.js";
-import { loadStoreSettings } from "./load-store-config.js";
+import { FLAG_KINDS } from "./flag-table.ts";
+import { loadStoreSettings } from "./load-store-config.ts";
 
 const BIND = "--advertise-client-urls=http://127.0.0.1:1";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseAuthToken } from "./auth-token.js";
+import { parseAuthToken } from "./auth-token.ts";
 
 describe("parseAuthToken()", () => {
   it("accepts etcd's formats", () => {

@@ -1,6 +1,6 @@
 /** Parses `--auth-token`, which determines the type of login tokens, in etcd's form `type,option=value,…`. */
 import { parseDurationMs } from "@sagong/base";
-import type { ParseResult } from "./store-url.js";
+import type { ParseResult } from "./store-url.ts";
 
 export interface JwtConfig {
   readonly kind: "jwt";

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { loadStoreSettings } from "./load-store-config.js";
+import { loadStoreSettings } from "./load-store-config.ts";
 
 let folder: string;
 let path: string;

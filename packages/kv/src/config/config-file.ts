@@ -7,9 +7,9 @@
 import { readFileSync } from "node:fs";
 import { decodeText, errorText, hasCode, isRecord } from "@sagong/base";
 import { parseYamlFile } from "@sagong/base/yaml";
-import { ConfigError } from "./flag-group.js";
-import { FLAG_KINDS } from "./flag-table.js";
-import type { FlagValue, FlagValues } from "./flag-values.js";
+import { ConfigError } from "./flag-group.ts";
+import { FLAG_KINDS } from "./flag-table.ts";
+import type { FlagValue, FlagValues } from "./flag-values.ts";
 
 /** Maps the keys of each section, by its path, to flags. */
 const SECTIONS: Readonly<Record<string, (key: string) => string>> = {

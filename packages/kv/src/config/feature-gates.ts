@@ -3,7 +3,7 @@
  * gates replace an etcd 3.5 flag. The old flag still works if the gate is not given.
  */
 import { parseGoBoolean } from "@sagong/base";
-import type { FlagKind } from "./flag-kinds.js";
+import type { FlagKind } from "./flag-kinds.ts";
 
 export type FeatureGate =
   | "CompactHashCheck"

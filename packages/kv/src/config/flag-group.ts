@@ -3,7 +3,7 @@
  * values, their rows in the help, their conversion into a part of `StoreConfig`, and their checks.
  * To add a flag, change only that one file.
  */
-import type { FlagKind } from "./flag-kinds.js";
+import type { FlagKind } from "./flag-kinds.ts";
 
 export interface FlagSpec<Value = unknown> {
   readonly kind: FlagKind<Value>;

@@ -4,7 +4,7 @@
  * defined beside that flag.
  */
 import { parseDurationMs, parseGoBoolean } from "@sagong/base";
-import { isBindable, type ParseResult, parseStoreUrls, type StoreUrl } from "./store-url.js";
+import { isBindable, type ParseResult, parseStoreUrls, type StoreUrl } from "./store-url.ts";
 
 export interface FlagKind<Value> {
   parse(text: string): ParseResult<Value>;

@@ -2,20 +2,20 @@
  * All flags of `sagong store`, combined from the groups in `flags/`. The environment variable of a
  * flag is `ETCD_` and its name in capitals, as in etcd.
  */
-import { GATES_BY_FLAG } from "./feature-gates.js";
-import type { FlagSpec, GivenFlags, UnusedFlag } from "./flag-group.js";
-import { type FlagKind, SWITCH } from "./flag-kinds.js";
-import { UNSUPPORTED } from "./flags/unsupported.js";
-import type { AuthFlags } from "./flags/auth.js";
-import type { ClusteringFlags } from "./flags/clustering.js";
-import type { DiscoveryFlags } from "./flags/discovery.js";
-import type { ExperimentalFlags } from "./flags/experimental.js";
-import type { FollowFlags } from "./flags/follow.js";
-import type { LoggingFlags } from "./flags/logging.js";
-import type { MaintenanceFlags } from "./flags/maintenance.js";
-import type { MemberFlags } from "./flags/member.js";
-import type { SecurityFlags } from "./flags/security.js";
-import { CONFIG_GROUPS, type StoreConfig } from "./store-config.js";
+import { GATES_BY_FLAG } from "./feature-gates.ts";
+import type { FlagSpec, GivenFlags, UnusedFlag } from "./flag-group.ts";
+import { type FlagKind, SWITCH } from "./flag-kinds.ts";
+import { UNSUPPORTED } from "./flags/unsupported.ts";
+import type { AuthFlags } from "./flags/auth.ts";
+import type { ClusteringFlags } from "./flags/clustering.ts";
+import type { DiscoveryFlags } from "./flags/discovery.ts";
+import type { ExperimentalFlags } from "./flags/experimental.ts";
+import type { FollowFlags } from "./flags/follow.ts";
+import type { LoggingFlags } from "./flags/logging.ts";
+import type { MaintenanceFlags } from "./flags/maintenance.ts";
+import type { MemberFlags } from "./flags/member.ts";
+import type { SecurityFlags } from "./flags/security.ts";
+import { CONFIG_GROUPS, type StoreConfig } from "./store-config.ts";
 
 /** The value of every flag, by the flag's name. */
 export interface StoreFlags

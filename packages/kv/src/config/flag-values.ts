@@ -4,8 +4,8 @@
  * precedence over its variable.
  */
 import { parseGoBoolean } from "@sagong/base";
-import { ConfigError } from "./flag-group.js";
-import { environmentName, FLAG_KINDS } from "./flag-table.js";
+import { ConfigError } from "./flag-group.ts";
+import { environmentName, FLAG_KINDS } from "./flag-table.ts";
 
 /** A value as it was typed, and its source for error messages. */
 export interface FlagValue {

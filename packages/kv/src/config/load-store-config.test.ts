@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { loadStoreConfig } from "./load-store-config.js";
-import type { StoreConfig } from "./store-config.js";
+import { loadStoreConfig } from "./load-store-config.ts";
+import type { StoreConfig } from "./store-config.ts";
 
 function config(args: readonly string[], environment = {}): StoreConfig {
   const loaded = loadStoreConfig(args, environment);

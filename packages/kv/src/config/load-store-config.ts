@@ -4,16 +4,16 @@
  * configuration file, flags and variables are ignored, as in etcd. Every error is one sentence,
  * with etcd's text if there is one.
  */
-import { FEATURE_GATES, type FeatureGates } from "./feature-gates.js";
-import { ConfigError } from "./flag-group.js";
-import type { FlagKind } from "./flag-kinds.js";
+import { FEATURE_GATES, type FeatureGates } from "./feature-gates.ts";
+import { ConfigError } from "./flag-group.ts";
+import type { FlagKind } from "./flag-kinds.ts";
 import {
   buildConfig,
   environmentName,
   STORE_FLAGS,
   type StoreFlags,
   UNUSED_FLAGS,
-} from "./flag-table.js";
+} from "./flag-table.ts";
 import {
   type Environment,
   type FlagValue,
@@ -21,11 +21,11 @@ import {
   parseArguments,
   readVariables,
   unusedVariableWarnings,
-} from "./flag-values.js";
-import { withCurrentNames } from "./renamed-flags.js";
-import { checkStoreConfig, type StoreConfig } from "./store-config.js";
+} from "./flag-values.ts";
+import { withCurrentNames } from "./renamed-flags.ts";
+import { checkStoreConfig, type StoreConfig } from "./store-config.ts";
 
-export type { Environment } from "./flag-values.js";
+export type { Environment } from "./flag-values.ts";
 
 export type LoadedConfig =
   | { readonly kind: "config"; readonly config: StoreConfig; readonly warnings: readonly string[] }
@@ -57,7 +57,7 @@ export async function loadStoreSettings(
 ): Promise<LoadedConfig> {
   const isNamed =
     args.some((text) => /config.file/i.test(text)) || environmentName("config-file") in environment;
-  const readFile = isNamed ? (await import("./config-file.js")).readConfigFile : refuseFile;
+  const readFile = isNamed ? (await import("./config-file.ts")).readConfigFile : refuseFile;
   return load(args, environment, { readFile, defaults });
 }
 

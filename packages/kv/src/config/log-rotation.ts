@@ -1,6 +1,6 @@
 /** Parses `--log-rotation-config-json`, with the names and meanings of etcd's logger. */
 import { errorText } from "@sagong/base";
-import type { ParseResult } from "./store-url.js";
+import type { ParseResult } from "./store-url.ts";
 
 export interface LogRotation {
   /** Size in MB (2^20 bytes) at which a new file begins. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseAutoCompaction } from "./parse-auto-compaction.js";
+import { parseAutoCompaction } from "./parse-auto-compaction.ts";
 
 describe("parseAutoCompaction()", () => {
   it.each([

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { loadStoreConfig } from "./load-store-config.js";
+import { loadStoreConfig } from "./load-store-config.ts";
 
 function load(...args: string[]) {
   const loaded = loadStoreConfig(args, {});

@@ -4,10 +4,10 @@
  * unclear which should win.
  */
 import { parseGoBoolean } from "@sagong/base";
-import { GATES, GATES_BY_FLAG } from "./feature-gates.js";
-import { ConfigError } from "./flag-group.js";
-import { RENAMED_FLAGS } from "./flag-table.js";
-import type { FlagValue, FlagValues } from "./flag-values.js";
+import { GATES, GATES_BY_FLAG } from "./feature-gates.ts";
+import { ConfigError } from "./flag-group.ts";
+import { RENAMED_FLAGS } from "./flag-table.ts";
+import type { FlagValue, FlagValues } from "./flag-values.ts";
 
 interface NormalizedFlags {
   readonly texts: FlagValues;

@@ -3,21 +3,21 @@
  * limits. `loadStoreConfig` creates it from flags and environment. Programs and tests may write it
  * by hand and check it with `checkStoreConfig`. Each part is defined in `flags/`, beside its flags.
  */
-import type { FlagGroup } from "./flag-group.js";
-import type { StoreFlags } from "./flag-table.js";
-import { AUTH, type AuthConfig } from "./flags/auth.js";
-import { CLUSTERING, type ClusteringConfig } from "./flags/clustering.js";
-import { DISCOVERY, type DiscoveryConfig } from "./flags/discovery.js";
-import { EXPERIMENTAL, type ExperimentalConfig } from "./flags/experimental.js";
-import { FOLLOW, type FollowConfig } from "./flags/follow.js";
-import { LOGGING, type LoggingConfig } from "./flags/logging.js";
-import { MAINTENANCE, type MaintenanceConfig } from "./flags/maintenance.js";
-import { MEMBER, type MemberConfig } from "./flags/member.js";
-import { SECURITY, type SecurityConfig } from "./flags/security.js";
+import type { FlagGroup } from "./flag-group.ts";
+import type { StoreFlags } from "./flag-table.ts";
+import { AUTH, type AuthConfig } from "./flags/auth.ts";
+import { CLUSTERING, type ClusteringConfig } from "./flags/clustering.ts";
+import { DISCOVERY, type DiscoveryConfig } from "./flags/discovery.ts";
+import { EXPERIMENTAL, type ExperimentalConfig } from "./flags/experimental.ts";
+import { FOLLOW, type FollowConfig } from "./flags/follow.ts";
+import { LOGGING, type LoggingConfig } from "./flags/logging.ts";
+import { MAINTENANCE, type MaintenanceConfig } from "./flags/maintenance.ts";
+import { MEMBER, type MemberConfig } from "./flags/member.ts";
+import { SECURITY, type SecurityConfig } from "./flags/security.ts";
 
-export type { InitialMember } from "./flags/clustering.js";
-export type { TlsFiles, TlsSide } from "./flags/tls-files.js";
-export { STORE_DEFAULTS } from "./store-defaults.js";
+export type { InitialMember } from "./flags/clustering.ts";
+export type { TlsFiles, TlsSide } from "./flags/tls-files.ts";
+export { STORE_DEFAULTS } from "./store-defaults.ts";
 
 export interface StoreConfig
   extends

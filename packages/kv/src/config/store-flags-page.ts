@@ -1,7 +1,7 @@
 /** Creates `docs/reference/flags.md`. `npm run generate` formats and writes the file. */
 import { addToGroup } from "@sagong/base";
-import { FEATURE_GATES } from "./feature-gates.js";
-import { environmentName, FLAG_GROUPS } from "./flag-table.js";
+import { FEATURE_GATES } from "./feature-gates.ts";
+import { environmentName, FLAG_GROUPS } from "./flag-table.ts";
 
 const HEAD = `# Flags of \`sagong store\`
 

@@ -1,4 +1,4 @@
-import { environmentName, FLAG_GROUPS, STORE_FLAGS } from "./flag-table.js";
+import { environmentName, FLAG_GROUPS, STORE_FLAGS } from "./flag-table.ts";
 
 /** The text of `sagong store --help`. */
 export function storeHelp(): string {

@@ -3,7 +3,7 @@
  * waiters after each batch. If there are none, the check costs one comparison.
  */
 import type { Clock, Timer } from "@sagong/base";
-import { StoreError } from "../errors/store-error.js";
+import { StoreError } from "../errors/store-error.ts";
 
 interface Waiter {
   readonly index: number;

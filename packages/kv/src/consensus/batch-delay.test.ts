@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { BatchDelay } from "./batch-delay.js";
+import { BatchDelay } from "./batch-delay.ts";
 
 const BYTES = 100;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { EncodeBuffer } from "./encode-buffer.js";
+import { EncodeBuffer } from "./encode-buffer.ts";
 
 describe("EncodeBuffer", () => {
   it("reuses its memory, and grows on demand up to its limit", () => {

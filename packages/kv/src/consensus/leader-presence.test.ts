@@ -1,7 +1,7 @@
 import { VirtualClock } from "@sagong/base";
 import type { RaftStatus } from "@sagong/raft";
 import { describe, expect, it } from "vitest";
-import { LeaderPresenceMonitor } from "./leader-presence.js";
+import { LeaderPresenceMonitor } from "./leader-presence.ts";
 
 function setup() {
   const clock = new VirtualClock();

@@ -1,8 +1,8 @@
 import { errorText, VirtualClock } from "@sagong/base";
 import type { RaftStatus } from "@sagong/raft";
 import { describe, expect, it } from "vitest";
-import { AppliedWaiters } from "./applied-waiters.js";
-import { LinearizableReads } from "./linearizable-reads.js";
+import { AppliedWaiters } from "./applied-waiters.ts";
+import { LinearizableReads } from "./linearizable-reads.ts";
 
 interface PendingReadIndex {
   readonly answer: (index: number) => void;

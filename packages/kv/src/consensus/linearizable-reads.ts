@@ -15,8 +15,8 @@
  */
 import type { Clock, Timer } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
-import { StoreError } from "../errors/store-error.js";
-import type { AppliedWaiters } from "./applied-waiters.js";
+import { StoreError } from "../errors/store-error.ts";
+import type { AppliedWaiters } from "./applied-waiters.ts";
 
 interface LinearizableReadsOptions {
   readonly raft: Pick<RaftNode, "readIndex" | "onLeaderChange">;

@@ -1,6 +1,6 @@
 /** A linearizable read. It is answered at the moment when the local state may be read. */
 import { Deferred } from "@sagong/base";
-import type { ReadWaiter } from "./linearizable-reads.js";
+import type { ReadWaiter } from "./linearizable-reads.ts";
 
 export class PendingRead<T> extends Deferred<T> implements ReadWaiter {
   readonly #read: () => T | Promise<T>;

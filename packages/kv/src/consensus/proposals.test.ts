@@ -1,10 +1,10 @@
 import { errorText, VirtualClock } from "@sagong/base";
 import type { RaftStatus } from "@sagong/raft";
 import { describe, expect, it } from "vitest";
-import { PutRequest } from "../gen/rpc.js";
-import { RequestBatch } from "../gen/store.js";
-import { Proposals } from "./proposals.js";
-import type { EncodedRequest } from "./request-batch.js";
+import { PutRequest } from "../gen/rpc.ts";
+import { RequestBatch } from "../gen/store.ts";
+import { Proposals } from "./proposals.ts";
+import type { EncodedRequest } from "./request-batch.ts";
 
 class NoLeader extends Error {}
 

@@ -15,11 +15,11 @@
  */
 import { type Clock, Deferred, type Timer } from "@sagong/base";
 import type { RaftNode, RaftStatus } from "@sagong/raft";
-import { StoreError } from "../errors/store-error.js";
-import { BatchDelay } from "./batch-delay.js";
-import { encodeBatch, type EncodedRequest } from "./request-batch.js";
-import { EncodeBuffer } from "./encode-buffer.js";
-import { SequenceTable } from "./sequence-table.js";
+import { StoreError } from "../errors/store-error.ts";
+import { BatchDelay } from "./batch-delay.ts";
+import { encodeBatch, type EncodedRequest } from "./request-batch.ts";
+import { EncodeBuffer } from "./encode-buffer.ts";
+import { SequenceTable } from "./sequence-table.ts";
 
 interface ProposalsOptions<Result, Response> {
   readonly memberId: bigint;

@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { REQUEST_TYPES, type RequestKind } from "../apply/request-types.js";
-import { PutRequest } from "../gen/rpc.js";
-import { InternalRequest, RequestBatch, Requester } from "../gen/store.js";
-import { encodeBatch } from "./request-batch.js";
+import { REQUEST_TYPES, type RequestKind } from "../apply/request-types.ts";
+import { PutRequest } from "../gen/rpc.ts";
+import { InternalRequest, RequestBatch, Requester } from "../gen/store.ts";
+import { encodeBatch } from "./request-batch.ts";
 
 describe("encodeBatch()", () => {
   it("writes the same bytes as the generated codec for every request type", () => {

@@ -3,8 +3,8 @@
  * the bytes from a client go into the log unchanged.
  */
 import { Writer } from "@sagong/rpc/message";
-import { REQUEST_TYPES, type RequestKind } from "../apply/request-types.js";
-import type { EncodeBuffer } from "./encode-buffer.js";
+import { REQUEST_TYPES, type RequestKind } from "../apply/request-types.ts";
+import type { EncodeBuffer } from "./encode-buffer.ts";
 
 /** A request on its way into the log. */
 export interface EncodedRequest {

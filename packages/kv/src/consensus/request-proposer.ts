@@ -5,19 +5,19 @@
  */
 import type { Clock, Deferred } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
-import type { ApplyResponse, ApplyResult } from "../apply/applier.js";
+import type { ApplyResponse, ApplyResult } from "../apply/applier.ts";
 import {
   REQUEST_TYPES,
   type RequestKind,
   type Requests,
   type Responses,
-} from "../apply/request-types.js";
-import type { AuthStore } from "../auth/auth-store.js";
-import { MEMBER } from "../auth/authorization.js";
-import { StoreError } from "../errors/store-error.js";
-import { Requester } from "../gen/store.js";
-import type { Proposals } from "./proposals.js";
-import { checkMemberVersions } from "./version-gate.js";
+} from "../apply/request-types.ts";
+import type { AuthStore } from "../auth/auth-store.ts";
+import { MEMBER } from "../auth/authorization.ts";
+import { StoreError } from "../errors/store-error.ts";
+import { Requester } from "../gen/store.ts";
+import type { Proposals } from "./proposals.ts";
+import { checkMemberVersions } from "./version-gate.ts";
 
 interface ProposerDependencies {
   readonly proposals: Pick<Proposals<ApplyResult, ApplyResponse>, "propose">;

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { SequenceTable } from "./sequence-table.js";
+import { SequenceTable } from "./sequence-table.ts";
 
 describe("SequenceTable", () => {
   it("behaves like a map with increasing keys, for any order of removal", async () => {

@@ -11,9 +11,9 @@
  */
 import type { Clock, Logger, Timer } from "@sagong/base";
 import type { LogIndex, RaftNode, RaftView } from "@sagong/raft";
-import { StoreError } from "../errors/store-error.js";
-import type { AppliedWaiters } from "./applied-waiters.js";
-import type { LinearizableReads } from "./linearizable-reads.js";
+import { StoreError } from "../errors/store-error.ts";
+import type { AppliedWaiters } from "./applied-waiters.ts";
+import type { LinearizableReads } from "./linearizable-reads.ts";
 
 interface StartupGateOptions {
   readonly raft: Pick<RaftNode, "status" | "onLeaderChange">;

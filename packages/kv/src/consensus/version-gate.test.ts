@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { expect, it, vi } from "vitest";
-import { checkMemberVersions } from "./version-gate.js";
+import { checkMemberVersions } from "./version-gate.ts";
 
 it("checkMemberVersions() waits until all members' versions are known, and rejects while any is too old", async () => {
   const clock = new VirtualClock();

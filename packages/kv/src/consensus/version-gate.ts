@@ -6,7 +6,7 @@
  */
 import { type Clock, delay } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
-import { StoreError } from "../errors/store-error.js";
+import { StoreError } from "../errors/store-error.ts";
 
 /**
  * Interval for polling until every member's version is known. Needed only in the first seconds

@@ -10,7 +10,7 @@ import {
   WriteAheadLog,
   type WriteAheadLogOptions,
 } from "@sagong/raft";
-import type { StateMedium } from "../backend/state-medium.js";
+import type { StateMedium } from "../backend/state-medium.ts";
 
 export interface MemberDisk {
   /** The directory's name, for messages. */

@@ -1,7 +1,7 @@
 /** A member's disk in memory. It is always new, and its content is lost when the process ends. */
 import { MemoryLogStorage } from "@sagong/raft";
-import { MemoryMedium } from "../backend/memory-medium.js";
-import type { MemberDisk } from "./member-disk.js";
+import { MemoryMedium } from "../backend/memory-medium.ts";
+import type { MemberDisk } from "./member-disk.ts";
 
 export function memoryMemberDisk(): MemberDisk {
   let identity: string | undefined;

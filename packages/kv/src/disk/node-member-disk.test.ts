@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { MemberDisk } from "./member-disk.js";
-import { nodeMemberDisk } from "./node-member-disk.js";
+import type { MemberDisk } from "./member-disk.ts";
+import { nodeMemberDisk } from "./node-member-disk.ts";
 
 let root: string;
 let disk: MemberDisk;

@@ -20,16 +20,16 @@ import { dirname, join } from "node:path";
 import { errorText, hasCode, reserveBytesOf } from "@sagong/base";
 import { diskSpace, makeFolders, renamePath, syncFolder } from "@sagong/base/real";
 import { nodeLogFiles } from "@sagong/raft";
-import { FILE_BYTES_MAX } from "../backend/block-files.js";
-import { DiskBudget, type DiskMeasurement } from "../backend/disk-budget.js";
-import { LevelBackend } from "../backend/level-backend.js";
-import { levelDatabases, probeLock } from "../backend/level-databases.js";
-import { BUFFERED_BYTES_MAX, readyPath } from "../backend/open-folder.js";
-import type { StateMedium } from "../backend/state-medium.js";
-import { DataDirError } from "./data-dir-error.js";
-import { saveReplacedState } from "./save-replaced-state.js";
-import { useWalDir } from "./wal-dir.js";
-import { fileLogMethods, type MediumOptions, type MemberDisk } from "./member-disk.js";
+import { FILE_BYTES_MAX } from "../backend/block-files.ts";
+import { DiskBudget, type DiskMeasurement } from "../backend/disk-budget.ts";
+import { LevelBackend } from "../backend/level-backend.ts";
+import { levelDatabases, probeLock } from "../backend/level-databases.ts";
+import { BUFFERED_BYTES_MAX, readyPath } from "../backend/open-folder.ts";
+import type { StateMedium } from "../backend/state-medium.ts";
+import { DataDirError } from "./data-dir-error.ts";
+import { saveReplacedState } from "./save-replaced-state.ts";
+import { useWalDir } from "./wal-dir.ts";
+import { fileLogMethods, type MediumOptions, type MemberDisk } from "./member-disk.ts";
 
 /**
  * Maximum share of the disk for one block file. A file's live blocks are copied before the file is

@@ -1,8 +1,8 @@
 /** Saves a member's state to a snapshot file before it is replaced by the majority's state. */
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import type { ReplacedState } from "./member-disk.js";
-import { saveSnapshot } from "./save-snapshot.js";
+import type { ReplacedState } from "./member-disk.ts";
+import { saveSnapshot } from "./save-snapshot.ts";
 
 const NAME = /^replaced-\d+\.db$/;
 /**

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { toHex } from "@sagong/base";
 import { replaceFileDurably, writeAll } from "@sagong/base/real";
-import type { SnapshotResponse } from "../gen/rpc.js";
+import type { SnapshotResponse } from "../gen/rpc.ts";
 
 const HASH_BYTES = 32;
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { quoteIfNeeded } from "@sagong/base";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { useWalDir } from "./wal-dir.js";
+import { useWalDir } from "./wal-dir.ts";
 
 let root: string;
 let usual: string;

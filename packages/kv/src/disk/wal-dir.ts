@@ -7,7 +7,7 @@ import { lstat, readdir, readlink, rmdir, symlink } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { hasCode, quoteIfNeeded } from "@sagong/base";
 import { makeFolders, syncFolder } from "@sagong/base/real";
-import { DataDirError } from "./data-dir-error.js";
+import { DataDirError } from "./data-dir-error.ts";
 
 interface WalDirOptions {
   /** Default location of the log, in the data directory. */

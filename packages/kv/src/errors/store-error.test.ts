@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { ETCD_ERRORS, type EtcdErrorCode } from "./etcd-errors.js";
-import { StoreError } from "./store-error.js";
+import { ETCD_ERRORS, type EtcdErrorCode } from "./etcd-errors.ts";
+import { StoreError } from "./store-error.ts";
 
 it("StoreError uses etcd's messages, and each message is unique", () => {
   const codes = Object.keys(ETCD_ERRORS) as EtcdErrorCode[]; // Its keys are this union.

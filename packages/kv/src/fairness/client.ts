@@ -2,7 +2,7 @@
  * The owners of requests. A client is a user, or an address without a user. Each of its connections
  * has one flow for each kind of request, so that small requests do not queue behind large ones.
  */
-import { Allowance } from "./allowance.js";
+import { Allowance } from "./allowance.ts";
 
 /** The kinds of requests. */
 export const Lane = {

@@ -1,7 +1,7 @@
 import { encodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { ClientsFixture } from "../testing/clients-fixture.js";
-import { Lane } from "./client.js";
+import { ClientsFixture } from "../testing/clients-fixture.ts";
+import { Lane } from "./client.ts";
 
 const namesOf = (rows: readonly (readonly [string, unknown])[]): string[] =>
   rows.map(([name]) => name);

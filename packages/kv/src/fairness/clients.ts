@@ -4,11 +4,11 @@
  * a heavy client throughput.
  */
 import type { Clock, Counter } from "@sagong/base";
-import type { Authenticator, Caller } from "../authentication/authenticator.js";
-import { Client, Connection, type Flow, type Lane, type Owner } from "./client.js";
-import { KeyPrefixes } from "./key-prefixes.js";
-import { type Load, LoadTable } from "./load-table.js";
-import { type Ledger, Ticket } from "./ticket.js";
+import type { Authenticator, Caller } from "../authentication/authenticator.ts";
+import { Client, Connection, type Flow, type Lane, type Owner } from "./client.ts";
+import { KeyPrefixes } from "./key-prefixes.ts";
+import { type Load, LoadTable } from "./load-table.ts";
+import { type Ledger, Ticket } from "./ticket.ts";
 
 interface ClientsParts {
   readonly clock: Pick<Clock, "monotonicMs">;

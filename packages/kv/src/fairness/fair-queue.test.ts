@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { FairQueue } from "./fair-queue.js";
+import { FairQueue } from "./fair-queue.ts";
 
 const COST_MAX = 1_000;
 const cost = fc.integer({ min: 1, max: COST_MAX });

@@ -1,5 +1,5 @@
 /** Finds the prefix under which the load of a key is counted. */
-import { toBinaryString } from "../mvcc/binary-string.js";
+import { toBinaryString } from "../mvcc/binary-string.ts";
 
 /** Enough for a resource and a namespace: `/registry/pods/default/`. */
 const SEGMENTS_MAX = 3;

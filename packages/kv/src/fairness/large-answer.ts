@@ -3,8 +3,8 @@
  * until it has been sent. So a client that does not read its answers delays only its own connection.
  */
 import type { EncodedMessage } from "@sagong/rpc";
-import type { Allowance } from "./allowance.js";
-import type { Ticket } from "./ticket.js";
+import type { Allowance } from "./allowance.ts";
+import type { Ticket } from "./ticket.ts";
 
 /** Answers up to this size never wait for room. */
 export const SMALL_ANSWER_BYTES: number = 16 * 1024;

@@ -1,9 +1,9 @@
 /** Opens the parts that share a member between its clients. docs/design/fairness.md explains them. */
 import type { Clock, MetricsRegistry } from "@sagong/base";
-import type { Authenticator } from "../authentication/authenticator.js";
-import { Clients } from "./clients.js";
-import { Turns } from "./turns.js";
-import { WriteAdmission } from "./write-admission.js";
+import type { Authenticator } from "../authentication/authenticator.ts";
+import { Clients } from "./clients.ts";
+import { Turns } from "./turns.ts";
+import { WriteAdmission } from "./write-admission.ts";
 
 export interface Fairness {
   readonly clients: Clients;

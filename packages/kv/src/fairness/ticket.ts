@@ -1,10 +1,10 @@
 /** One request or stream of a client: its place in the queues, and the account for its work. */
 import type { Clock, Counter } from "@sagong/base";
 import { EncodedMessage } from "@sagong/rpc";
-import type { Caller } from "../authentication/authenticator.js";
-import { StoreError } from "../errors/store-error.js";
-import { type Client, type Connection, type Flow, Lane } from "./client.js";
-import { type LoadTable, MS_COST, REQUEST_COST } from "./load-table.js";
+import type { Caller } from "../authentication/authenticator.ts";
+import { StoreError } from "../errors/store-error.ts";
+import { type Client, type Connection, type Flow, Lane } from "./client.ts";
+import { type LoadTable, MS_COST, REQUEST_COST } from "./load-table.ts";
 
 /** The accounts of all clients. */
 export interface Ledger {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Caller } from "../authentication/authenticator.js";
-import { ClientsFixture } from "../testing/clients-fixture.js";
-import { Lane } from "./client.js";
+import type { Caller } from "../authentication/authenticator.ts";
+import { ClientsFixture } from "../testing/clients-fixture.ts";
+import { Lane } from "./client.ts";
 
 /** Each request takes `ms` of virtual time, and records its name when it runs. */
 function setUp() {

@@ -2,10 +2,10 @@
  * Shares the main thread between clients. Requests run at once until they have used the budget of a
  * turn of the event loop. Further ones wait for a later turn, in fair order.
  */
-import { Lane } from "./client.js";
-import { FairQueue } from "./fair-queue.js";
-import { MS_COST, REQUEST_COST } from "./load-table.js";
-import type { Ticket } from "./ticket.js";
+import { Lane } from "./client.ts";
+import { FairQueue } from "./fair-queue.ts";
+import { MS_COST, REQUEST_COST } from "./load-table.ts";
+import type { Ticket } from "./ticket.ts";
 
 interface TurnsParts {
   /** Runs a callback in the next turn of the event loop. */

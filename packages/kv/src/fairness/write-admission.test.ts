@@ -1,9 +1,9 @@
 import { Deferred } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import type { Caller } from "../authentication/authenticator.js";
-import { ClientsFixture, TIMEOUT_MS } from "../testing/clients-fixture.js";
-import { Lane } from "./client.js";
-import { SMALL_WRITE_COST } from "./write-cost.js";
+import type { Caller } from "../authentication/authenticator.ts";
+import { ClientsFixture, TIMEOUT_MS } from "../testing/clients-fixture.ts";
+import { Lane } from "./client.ts";
+import { SMALL_WRITE_COST } from "./write-cost.ts";
 
 const MIB = 1024 * 1024;
 const SMALL = 2_500;

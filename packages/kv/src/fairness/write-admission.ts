@@ -9,11 +9,11 @@
  * A5 a backlog never stops the reading of a connection, which also carries renewals and cancellations.
  */
 import { type Clock, type Consumer, Deferred } from "@sagong/base";
-import { StoreError } from "../errors/store-error.js";
-import { Lane } from "./client.js";
-import { FairQueue } from "./fair-queue.js";
-import type { Ticket } from "./ticket.js";
-import { WriteWindow } from "./write-window.js";
+import { StoreError } from "../errors/store-error.ts";
+import { Lane } from "./client.ts";
+import { FairQueue } from "./fair-queue.ts";
+import type { Ticket } from "./ticket.ts";
+import { WriteWindow } from "./write-window.ts";
 
 interface WriteAdmissionParts {
   readonly clock: Pick<Clock, "monotonicMs">;

@@ -1,8 +1,8 @@
 /** Estimates the cost of a write before it enters the log. */
 import { EMPTY_BYTES } from "@sagong/base";
-import type { RequestKind } from "../apply/request-types.js";
-import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from "../gen/rpc.js";
-import { REQUEST_COST } from "./load-table.js";
+import type { RequestKind } from "../apply/request-types.ts";
+import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from "../gen/rpc.ts";
+import { REQUEST_COST } from "./load-table.ts";
 
 /** Writes above this cost have a flow of their own. */
 export const SMALL_WRITE_COST: number = 32 * 1024;

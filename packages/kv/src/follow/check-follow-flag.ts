@@ -1,8 +1,8 @@
 import type { Logger } from "@sagong/base";
-import type { ClusterIdentity } from "../cluster/identity.js";
-import type { StoreConfig } from "../config/store-config.js";
-import { DataDirError } from "../disk/data-dir-error.js";
-import type { OpenState } from "../state/open-state.js";
+import type { ClusterIdentity } from "../cluster/identity.ts";
+import type { StoreConfig } from "../config/store-config.ts";
+import { DataDirError } from "../disk/data-dir-error.ts";
+import type { OpenState } from "../state/open-state.ts";
 
 /**
  * Throws `DataDirError` if `--follow` is given for a store that is no copy of an etcd. Such a store

@@ -4,12 +4,12 @@
  * Both functions throw `LostSourceError`.
  */
 import { compareBytes } from "@sagong/base";
-import { idText } from "../cluster/identity.js";
-import { type Event, EventType } from "../gen/kv.js";
-import type { ResponseHeader } from "../gen/rpc.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import type { LocalState } from "./copy.js";
-import { LostSourceError } from "./lost-source-error.js";
+import { idText } from "../cluster/identity.ts";
+import { type Event, EventType } from "../gen/kv.ts";
+import type { ResponseHeader } from "../gen/rpc.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import type { LocalState } from "./copy.ts";
+import { LostSourceError } from "./lost-source-error.ts";
 
 /** Only the last events of a revision are compared, so that a large one does not block the leader. */
 const COMPARED_EVENTS_MAX = 100;

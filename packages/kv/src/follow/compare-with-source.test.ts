@@ -1,10 +1,10 @@
 import { realClock } from "@sagong/base/real";
 import { describe, expect, it } from "vitest";
-import { KeyValue } from "../gen/kv.js";
-import { HashKVResponse } from "../gen/rpc.js";
-import { StateFixture } from "../testing/state-fixture.js";
-import { compareWithSource } from "./compare-with-source.js";
-import type { Copy } from "./copy.js";
+import { KeyValue } from "../gen/kv.ts";
+import { HashKVResponse } from "../gen/rpc.ts";
+import { StateFixture } from "../testing/state-fixture.ts";
+import { compareWithSource } from "./compare-with-source.ts";
+import type { Copy } from "./copy.ts";
 
 const THEIRS = { hash: 1, revision: 9, compactRevision: 0 };
 const { signal } = new AbortController();

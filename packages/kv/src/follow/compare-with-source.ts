@@ -4,12 +4,12 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { delay } from "@sagong/base";
-import { StoreError } from "../errors/store-error.js";
-import { KeyValue } from "../gen/kv.js";
-import { keyRange } from "../mvcc/key-range.js";
-import type { Copy } from "./copy.js";
-import type { SourceHash } from "./etcd-source.js";
-import { LostSourceError } from "./lost-source-error.js";
+import { StoreError } from "../errors/store-error.ts";
+import { KeyValue } from "../gen/kv.ts";
+import { keyRange } from "../mvcc/key-range.ts";
+import type { Copy } from "./copy.ts";
+import type { SourceHash } from "./etcd-source.ts";
+import { LostSourceError } from "./lost-source-error.ts";
 
 /** A compaction on either side spoils an attempt. So a difference counts only if it is repeated. */
 const ATTEMPTS_MAX = 10;

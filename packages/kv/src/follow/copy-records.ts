@@ -3,9 +3,9 @@
  * and roles. It asks the source for them, and proposes the differences.
  */
 import { decodeUtf8 } from "@sagong/base";
-import { type CopiedRecords, type CopiedUsers, LeaseRecord } from "../gen/store.js";
-import type { Copy } from "./copy.js";
-import { describeUsers } from "./describe-users.js";
+import { type CopiedRecords, type CopiedUsers, LeaseRecord } from "../gen/store.ts";
+import type { Copy } from "./copy.ts";
+import { describeUsers } from "./describe-users.ts";
 
 /**
  * - `changes`     proposes the differences, if there are any.

@@ -1,14 +1,14 @@
 /** A following store and its source, as the modules of this folder use them. */
 import type { Clock } from "@sagong/base";
-import type { AlarmsAndDowngrade } from "../apply/alarms-and-downgrade.js";
-import type { FollowOutcome } from "../apply/follow-operations.js";
-import type { AuthStore } from "../auth/auth-store.js";
-import type { HashKVResponse } from "../gen/rpc.js";
-import type { FollowStep } from "../gen/store.js";
-import type { Lessor } from "../lease/lessor.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { Quota } from "../upkeep/space-quota.js";
-import type { EtcdSource } from "./etcd-source.js";
+import type { AlarmsAndDowngrade } from "../apply/alarms-and-downgrade.ts";
+import type { FollowOutcome } from "../apply/follow-operations.ts";
+import type { AuthStore } from "../auth/auth-store.ts";
+import type { HashKVResponse } from "../gen/rpc.ts";
+import type { FollowStep } from "../gen/store.ts";
+import type { Lessor } from "../lease/lessor.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import type { Quota } from "../upkeep/space-quota.ts";
+import type { EtcdSource } from "./etcd-source.ts";
 
 export interface LocalState {
   readonly store: Pick<

@@ -1,6 +1,6 @@
 import { compareText, toHex } from "@sagong/base";
-import { ROOT } from "../auth/auth-store.js";
-import { Permission } from "../gen/auth.js";
+import { ROOT } from "../auth/auth-store.ts";
+import { Permission } from "../gen/auth.ts";
 
 /** Users and roles without passwords. */
 export interface UserDescription {

@@ -6,15 +6,15 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Clock } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
-import { SnapshotContents } from "../backup/snapshot-contents.js";
-import { SnapshotFile } from "../backup/snapshot-file.js";
-import { createEtcdClient } from "../client/create-etcd-client.js";
-import { CompactedError, type EtcdClient, type WatchBatch } from "../client/etcd-client.js";
-import { EtcdError, type EtcdErrorCode } from "../client/etcd-error.js";
-import type { FollowSettings } from "../config/flags/follow.js";
-import { readFlagFile } from "../config/read-flag-file.js";
-import { saveSnapshot } from "../disk/save-snapshot.js";
-import type { KeyValue } from "../gen/kv.js";
+import { SnapshotContents } from "../backup/snapshot-contents.ts";
+import { SnapshotFile } from "../backup/snapshot-file.ts";
+import { createEtcdClient } from "../client/create-etcd-client.ts";
+import { CompactedError, type EtcdClient, type WatchBatch } from "../client/etcd-client.ts";
+import { EtcdError, type EtcdErrorCode } from "../client/etcd-error.ts";
+import type { FollowSettings } from "../config/flags/follow.ts";
+import { readFlagFile } from "../config/read-flag-file.ts";
+import { saveSnapshot } from "../disk/save-snapshot.ts";
+import type { KeyValue } from "../gen/kv.ts";
 import {
   AlarmAction,
   AlarmRequest,
@@ -22,10 +22,10 @@ import {
   AuthService,
   MaintenanceService,
   ResponseHeader,
-} from "../gen/rpc.js";
-import type { AuthState, CopiedUsers } from "../gen/store.js";
-import { describeUsers, type UserDescription } from "./describe-users.js";
-import { ALL, RESPONSE_BYTES_MAX, watchAllKeys } from "./watch-all-keys.js";
+} from "../gen/rpc.ts";
+import type { AuthState, CopiedUsers } from "../gen/store.ts";
+import { describeUsers, type UserDescription } from "./describe-users.ts";
+import { ALL, RESPONSE_BYTES_MAX, watchAllKeys } from "./watch-all-keys.ts";
 
 /** A key that hardly exists, for requests whose header or error is of interest. */
 const PROBE_KEY = new Uint8Array(1);

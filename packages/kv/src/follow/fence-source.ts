@@ -4,9 +4,9 @@
  * cannot write between the fence and the promotion.
  */
 import { errorText } from "@sagong/base";
-import { compareWithSource } from "./compare-with-source.js";
-import { copyRecords } from "./copy-records.js";
-import type { Copy } from "./copy.js";
+import { compareWithSource } from "./compare-with-source.ts";
+import { copyRecords } from "./copy-records.ts";
+import type { Copy } from "./copy.ts";
 
 /** Returns the source's last revision. After a failure, its alarm is disarmed. */
 export async function fenceSource(

@@ -7,14 +7,14 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { makeFolders, renamePath, syncFolder } from "@sagong/base/real";
-import { restoreMember } from "../backup/restore-member.js";
-import type { StoreContents } from "../backup/snapshot-contents.js";
-import { EtcdError } from "../client/etcd-error.js";
-import type { StoreConfig } from "../config/store-config.js";
-import { DataDirError } from "../disk/data-dir-error.js";
-import { FollowState } from "../gen/follow.js";
-import { LeaseRecord } from "../gen/store.js";
-import type { EtcdSource } from "./etcd-source.js";
+import { restoreMember } from "../backup/restore-member.ts";
+import type { StoreContents } from "../backup/snapshot-contents.ts";
+import { EtcdError } from "../client/etcd-error.ts";
+import type { StoreConfig } from "../config/store-config.ts";
+import { DataDirError } from "../disk/data-dir-error.ts";
+import { FollowState } from "../gen/follow.ts";
+import { LeaseRecord } from "../gen/store.ts";
+import type { EtcdSource } from "./etcd-source.ts";
 
 interface FirstCopyDependencies {
   readonly clock: Clock;

@@ -1,12 +1,12 @@
 /** sagong.store.Follow, the service behind `sagong kv follow`. */
 import { implement, RpcError, type ServiceImplementation, StatusCode } from "@sagong/rpc";
-import type { ResponseHeader } from "../gen/rpc.js";
-import { FollowService } from "../gen/follow.js";
-import { compareWithSource } from "./compare-with-source.js";
-import { copyRecords } from "./copy-records.js";
-import type { Copy } from "./copy.js";
-import { fenceSource } from "./fence-source.js";
-import type { Follower } from "./follower.js";
+import type { ResponseHeader } from "../gen/rpc.ts";
+import { FollowService } from "../gen/follow.ts";
+import { compareWithSource } from "./compare-with-source.ts";
+import { copyRecords } from "./copy-records.ts";
+import type { Copy } from "./copy.ts";
+import { fenceSource } from "./fence-source.ts";
+import type { Follower } from "./follower.ts";
 
 export function createFollowService(
   follower: Follower,

@@ -10,17 +10,17 @@ import { setMaxListeners } from "node:events";
 import { errorText, type Logger } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
 import { RpcError, StatusCode } from "@sagong/rpc";
-import { AppliedWaiters } from "../consensus/applied-waiters.js";
-import type { LinearizableReads } from "../consensus/linearizable-reads.js";
-import type { RequestProposer } from "../consensus/request-proposer.js";
-import type { StartupGate } from "../consensus/startup-gate.js";
-import { StoreError } from "../errors/store-error.js";
-import type { FollowStatus } from "../gen/follow.js";
-import { checkClusterId } from "./check-source.js";
-import type { Copy, LocalState } from "./copy.js";
-import type { EtcdSource } from "./etcd-source.js";
-import { keepCurrent } from "./keep-current.js";
-import { LostSourceError } from "./lost-source-error.js";
+import { AppliedWaiters } from "../consensus/applied-waiters.ts";
+import type { LinearizableReads } from "../consensus/linearizable-reads.ts";
+import type { RequestProposer } from "../consensus/request-proposer.ts";
+import type { StartupGate } from "../consensus/startup-gate.ts";
+import { StoreError } from "../errors/store-error.ts";
+import type { FollowStatus } from "../gen/follow.ts";
+import { checkClusterId } from "./check-source.ts";
+import type { Copy, LocalState } from "./copy.ts";
+import type { EtcdSource } from "./etcd-source.ts";
+import { keepCurrent } from "./keep-current.ts";
+import { LostSourceError } from "./lost-source-error.ts";
 
 interface FollowerParts extends LocalState {
   /** Undefined without `--follow`. */

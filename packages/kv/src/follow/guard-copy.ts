@@ -4,17 +4,17 @@
  * The applier refuses writes, too, but cannot explain why.
  */
 import { RpcError, type ServerCall, type ServiceImplementation, StatusCode } from "@sagong/rpc";
-import { isReadOnlyTxn, isSerializableTxn } from "../apply/txn.js";
-import type { FollowSettings } from "../config/flags/follow.js";
-import { StoreError } from "../errors/store-error.js";
+import { isReadOnlyTxn, isSerializableTxn } from "../apply/txn.ts";
+import type { FollowSettings } from "../config/flags/follow.ts";
+import { StoreError } from "../errors/store-error.ts";
 import {
   AuthService,
   KvService,
   LeaseService,
   type RangeRequest,
   type TxnRequest,
-} from "../gen/rpc.js";
-import type { Follower } from "./follower.js";
+} from "../gen/rpc.ts";
+import type { Follower } from "./follower.ts";
 
 type Treatment = "serve" | "wait for source" | "refuse";
 type AnyHandler = (input: unknown, call: ServerCall) => unknown;

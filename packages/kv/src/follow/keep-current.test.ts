@@ -1,7 +1,7 @@
 import { silentLogger, sleep, VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import type { Copy } from "./copy.js";
-import { keepCurrent } from "./keep-current.js";
+import type { Copy } from "./copy.ts";
+import { keepCurrent } from "./keep-current.ts";
 
 it("keepCurrent() waits twice as long for each new watch that delivers nothing", async () => {
   const clock = new VirtualClock();

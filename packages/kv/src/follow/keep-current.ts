@@ -7,11 +7,11 @@
  * - the comparison of the hashes.
  */
 import { errorText, type Logger, sleep } from "@sagong/base";
-import { compareWithSource, copyCompaction } from "./compare-with-source.js";
-import { copyRecords } from "./copy-records.js";
-import type { Copy } from "./copy.js";
-import { LostSourceError } from "./lost-source-error.js";
-import { replayRevisions } from "./replay-revisions.js";
+import { compareWithSource, copyCompaction } from "./compare-with-source.ts";
+import { copyRecords } from "./copy-records.ts";
+import type { Copy } from "./copy.ts";
+import { LostSourceError } from "./lost-source-error.ts";
+import { replayRevisions } from "./replay-revisions.ts";
 
 interface KeepCurrentOptions {
   readonly logger: Logger;

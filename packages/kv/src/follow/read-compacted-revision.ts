@@ -3,10 +3,10 @@
  * there, but before 3.4.34 and 3.5.16 it omits the deletions without an error. So the events count
  * only if they lead to the source's number of keys.
  */
-import { type Event, EventType } from "../gen/kv.js";
-import { keyRange } from "../mvcc/key-range.js";
-import { checkClusterId } from "./check-source.js";
-import type { Copy } from "./copy.js";
+import { type Event, EventType } from "../gen/kv.ts";
+import { keyRange } from "../mvcc/key-range.ts";
+import { checkClusterId } from "./check-source.ts";
+import type { Copy } from "./copy.ts";
 
 /** Returns the events of the store's next revision, or undefined if the source has dropped some. */
 export async function readCompactedRevision(

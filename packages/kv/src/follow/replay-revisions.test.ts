@@ -1,13 +1,13 @@
 import { encodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { CompactedError, type WatchBatch } from "../client/etcd-client.js";
-import { StoreError } from "../errors/store-error.js";
-import { FollowState } from "../gen/follow.js";
-import { Event, EventType, KeyValue } from "../gen/kv.js";
-import { ResponseHeader } from "../gen/rpc.js";
-import { StateFixture } from "../testing/state-fixture.js";
-import type { Copy } from "./copy.js";
-import { replayRevisions } from "./replay-revisions.js";
+import { CompactedError, type WatchBatch } from "../client/etcd-client.ts";
+import { StoreError } from "../errors/store-error.ts";
+import { FollowState } from "../gen/follow.ts";
+import { Event, EventType, KeyValue } from "../gen/kv.ts";
+import { ResponseHeader } from "../gen/rpc.ts";
+import { StateFixture } from "../testing/state-fixture.ts";
+import type { Copy } from "./copy.ts";
+import { replayRevisions } from "./replay-revisions.ts";
 
 const COPIED = 0xan;
 

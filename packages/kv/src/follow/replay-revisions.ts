@@ -4,18 +4,18 @@
  * (apply/follow-operations.ts), so after any failure the caller simply starts again.
  */
 import { setMaxListeners } from "node:events";
-import { FOLLOW_STEP_BYTES_MAX } from "../apply/follow-operations.js";
-import { putCostBytes } from "../apply/space-cost.js";
-import { CompactedError } from "../client/etcd-client.js";
-import { StoreError } from "../errors/store-error.js";
-import { type Event, EventType } from "../gen/kv.js";
-import { PutRequest } from "../gen/rpc.js";
-import { type CopiedRevision, LeaseRecord } from "../gen/store.js";
-import { checkClusterId, checkRepeatedRevision } from "./check-source.js";
-import type { Copy } from "./copy.js";
-import { LostSourceError } from "./lost-source-error.js";
-import { readCompactedRevision } from "./read-compacted-revision.js";
-import { SHORTENED_EVENTS_MIN, shortenDeletion } from "./shorten-deletion.js";
+import { FOLLOW_STEP_BYTES_MAX } from "../apply/follow-operations.ts";
+import { putCostBytes } from "../apply/space-cost.ts";
+import { CompactedError } from "../client/etcd-client.ts";
+import { StoreError } from "../errors/store-error.ts";
+import { type Event, EventType } from "../gen/kv.ts";
+import { PutRequest } from "../gen/rpc.ts";
+import { type CopiedRevision, LeaseRecord } from "../gen/store.ts";
+import { checkClusterId, checkRepeatedRevision } from "./check-source.ts";
+import type { Copy } from "./copy.ts";
+import { LostSourceError } from "./lost-source-error.ts";
+import { readCompactedRevision } from "./read-compacted-revision.ts";
+import { SHORTENED_EVENTS_MIN, shortenDeletion } from "./shorten-deletion.ts";
 
 /** Limits of the watch responses that have arrived but are not applied yet. */
 const PENDING_BATCHES_MAX = 500;

@@ -4,10 +4,10 @@
  * deletion of a whole range goes through the log as that range.
  */
 import { compareBytes, concatBytes } from "@sagong/base";
-import { fitsRange } from "../apply/follow-operations.js";
-import { type Event, EventType } from "../gen/kv.js";
-import type { CopiedDeletion, CopiedRevision } from "../gen/store.js";
-import type { Copy } from "./copy.js";
+import { fitsRange } from "../apply/follow-operations.ts";
+import { type Event, EventType } from "../gen/kv.ts";
+import type { CopiedDeletion, CopiedRevision } from "../gen/store.ts";
+import type { Copy } from "./copy.ts";
 
 /** Fewer events are not worth the wait for the earlier revisions. */
 export const SHORTENED_EVENTS_MIN = 1_000;

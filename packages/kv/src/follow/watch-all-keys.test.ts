@@ -1,7 +1,7 @@
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import type { EtcdClient, WatchSpec } from "../client/etcd-client.js";
-import { watchAllKeys } from "./watch-all-keys.js";
+import type { EtcdClient, WatchSpec } from "../client/etcd-client.ts";
+import { watchAllKeys } from "./watch-all-keys.ts";
 
 const TOO_LARGE = new RpcError(StatusCode.resourceExhausted, "too large");
 

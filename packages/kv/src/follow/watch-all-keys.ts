@@ -4,7 +4,7 @@
  * keys, that can take it minutes.
  */
 import { RpcError, StatusCode } from "@sagong/rpc";
-import type { EtcdClient, WatchBatch } from "../client/etcd-client.js";
+import type { EtcdClient, WatchBatch } from "../client/etcd-client.ts";
 
 /** The `maxResponseBytes` of the client that `watchAllKeys` uses. */
 export const RESPONSE_BYTES_MAX: number = 64 * 1024 * 1024;

@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer, type Server } from "node:net";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, expect, it } from "vitest";
-import { TcpGateway } from "./tcp-gateway.js";
+import { TcpGateway } from "./tcp-gateway.ts";
 
 const host = "127.0.0.1";
 const closers: (() => Promise<unknown>)[] = [];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { registerEventLoopLag } from "./event-loop-lag.js";
+import { registerEventLoopLag } from "./event-loop-lag.ts";
 import { MetricsRegistry } from "@sagong/base";
 
 const STALL_MS = 250;

@@ -3,7 +3,7 @@
  * the state of the member from `HealthSource` and does not depend on HTTP.
  */
 import { type Clock, errorText, type Timer } from "@sagong/base";
-import { StoreError } from "../errors/store-error.js";
+import { StoreError } from "../errors/store-error.ts";
 
 export interface HealthSource {
   /** etcd's names of active alarms: NOSPACE, CORRUPT. */

@@ -9,9 +9,9 @@ import {
   type RpcServer,
 } from "@sagong/rpc";
 import { afterEach, describe, expect, it } from "vitest";
-import { FILE_DESCRIPTORS } from "../gen/file-descriptors.js";
-import { createHttpHandler, type HttpSource } from "./http-handler.js";
-import { WebAccess, type WebAccessOptions } from "./cors-and-host-whitelist.js";
+import { FILE_DESCRIPTORS } from "../gen/file-descriptors.ts";
+import { createHttpHandler, type HttpSource } from "./http-handler.ts";
+import { WebAccess, type WebAccessOptions } from "./cors-and-host-whitelist.ts";
 
 interface MemberState {
   alarms: string[];

@@ -12,19 +12,19 @@ import {
   PROMETHEUS_TEXT,
 } from "@sagong/base";
 import type { HttpHandler, HttpRequest, HttpResponse, JsonGateway } from "@sagong/rpc";
-import type { Caller } from "../authentication/authenticator.js";
-import { StoreError } from "../errors/store-error.js";
+import type { Caller } from "../authentication/authenticator.ts";
+import { StoreError } from "../errors/store-error.ts";
 import {
   checkHealth,
   type HealthSource,
   type Probe,
   probeCheckNames,
   runProbe,
-} from "./health-checks.js";
-import { type AcceptSocket, answerOverSocket, isWebSocketUpgrade } from "./gateway-socket.js";
-import type { LoadReport } from "./load-report.js";
-import type { Profiles } from "./profiles.js";
-import type { WebAccess } from "./cors-and-host-whitelist.js";
+} from "./health-checks.ts";
+import { type AcceptSocket, answerOverSocket, isWebSocketUpgrade } from "./gateway-socket.ts";
+import type { LoadReport } from "./load-report.ts";
+import type { Profiles } from "./profiles.ts";
+import type { WebAccess } from "./cors-and-host-whitelist.ts";
 
 export interface HttpSource extends HealthSource {
   /** Rejects with `StoreError` if the caller may not see it. */

@@ -1,12 +1,12 @@
 /** The answer of `/debug/load`: the clients and key prefixes that have recently cost the member most. */
 import { encodeUtf8 } from "@sagong/base";
-import type { Access } from "../authentication/access.js";
-import type { Caller } from "../authentication/authenticator.js";
-import { StoreError } from "../errors/store-error.js";
-import type { Load } from "../fairness/load-table.js";
-import type { Fairness } from "../fairness/open-fairness.js";
-import { fromBinaryString } from "../mvcc/binary-string.js";
-import { printKey } from "../rpc/slow-request-log.js";
+import type { Access } from "../authentication/access.ts";
+import type { Caller } from "../authentication/authenticator.ts";
+import { StoreError } from "../errors/store-error.ts";
+import type { Load } from "../fairness/load-table.ts";
+import type { Fairness } from "../fairness/open-fairness.ts";
+import { fromBinaryString } from "../mvcc/binary-string.ts";
+import { printKey } from "../rpc/slow-request-log.ts";
 
 export interface LoadReport {
   readonly seconds: number;

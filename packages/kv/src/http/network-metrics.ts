@@ -5,7 +5,7 @@
 import { exponentialBuckets, type Labels, type MetricsRegistry } from "@sagong/base";
 import type { PeerTraffic } from "@sagong/raft";
 import type { Traffic } from "@sagong/rpc";
-import { idText } from "../cluster/identity.js";
+import { idText } from "../cluster/identity.ts";
 
 interface NetworkReadings {
   readonly memberId: bigint;

@@ -1,7 +1,7 @@
 /** Metrics of late heartbeats and of snapshots between members, with etcd's names and labels. */
 import { type Clock, exponentialBuckets, type Labels, type MetricsRegistry } from "@sagong/base";
 import type { RaftObserver } from "@sagong/raft";
-import { idText } from "../cluster/identity.js";
+import { idText } from "../cluster/identity.ts";
 
 type Direction = Parameters<RaftObserver["snapshotBegan"]>[0];
 

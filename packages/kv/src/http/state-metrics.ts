@@ -1,10 +1,10 @@
 /** Metrics of the store's content and requests, with etcd's names. Values are read when the metrics are requested. */
 import type { MetricsRegistry } from "@sagong/base";
-import type { AuthStore } from "../auth/auth-store.js";
-import type { Lessor } from "../lease/lessor.js";
-import type { KeyRange } from "../mvcc/key-range.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { HeapUse } from "../upkeep/heap-use.js";
+import type { AuthStore } from "../auth/auth-store.ts";
+import type { Lessor } from "../lease/lessor.ts";
+import type { KeyRange } from "../mvcc/key-range.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import type { HeapUse } from "../upkeep/heap-use.ts";
 
 interface StateReadings {
   readonly store: Pick<

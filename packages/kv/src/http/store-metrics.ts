@@ -12,8 +12,8 @@ import {
   type MetricOptions,
   type MetricsRegistry,
 } from "@sagong/base";
-import { idText } from "../cluster/identity.js";
-import { createWorkMetrics, type WorkMetrics } from "./work-metrics.js";
+import { idText } from "../cluster/identity.ts";
+import { createWorkMetrics, type WorkMetrics } from "./work-metrics.ts";
 
 /** The values that a scrape reads from a member. */
 interface MetricReadings {

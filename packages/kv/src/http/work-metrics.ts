@@ -5,9 +5,9 @@ import {
   type Histogram,
   type MetricsRegistry,
 } from "@sagong/base";
-import type { ApplyResult } from "../apply/applier.js";
-import type { RequestKind } from "../apply/request-types.js";
-import type { InternalRequest } from "../gen/store.js";
+import type { ApplyResult } from "../apply/applier.ts";
+import type { RequestKind } from "../apply/request-types.ts";
+import type { InternalRequest } from "../gen/store.ts";
 
 export interface WorkMetrics {
   readonly onApplied: (request: InternalRequest, result: ApplyResult, seconds: number) => void;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { compareHashes } from "./compare-hashes.js";
+import { compareHashes } from "./compare-hashes.ts";
 
 /**
  * Creates one member per letter. Equal letters mean equal hashes, and a capital letter is a

@@ -6,13 +6,13 @@
  */
 import { errorText, type Logger, type Random } from "@sagong/base";
 import type { Channel } from "@sagong/rpc";
-import { idText } from "../cluster/identity.js";
-import type { Membership } from "../cluster/membership.js";
-import type { PeerChannels } from "../cluster/peer-channels.js";
-import type { HashKVRequest, HashKVResponse } from "../gen/rpc.js";
-import type { DamageReport, ServedChecksums } from "../gen/store.js";
-import { compareHashes, type MemberHash, type Verdict } from "./compare-hashes.js";
-import { fetchHash, fetchServedChecksums, NO_SUCH_REVISION } from "./peer-state-service.js";
+import { idText } from "../cluster/identity.ts";
+import type { Membership } from "../cluster/membership.ts";
+import type { PeerChannels } from "../cluster/peer-channels.ts";
+import type { HashKVRequest, HashKVResponse } from "../gen/rpc.ts";
+import type { DamageReport, ServedChecksums } from "../gen/store.ts";
+import { compareHashes, type MemberHash, type Verdict } from "./compare-hashes.ts";
+import { fetchHash, fetchServedChecksums, NO_SUCH_REVISION } from "./peer-state-service.ts";
 
 export interface Comparison {
   /** The subject of the round that produced the verdict. */

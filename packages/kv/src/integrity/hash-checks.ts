@@ -11,10 +11,10 @@
  */
 import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
 import { majorityOf } from "@sagong/raft";
-import { idText } from "../cluster/identity.js";
-import type { HashCheckPolicy } from "../config/flags/maintenance.js";
-import type { DamageReport } from "../gen/store.js";
-import type { Comparison } from "./compare-members.js";
+import { idText } from "../cluster/identity.ts";
+import type { HashCheckPolicy } from "../config/flags/maintenance.ts";
+import type { DamageReport } from "../gen/store.ts";
+import type { Comparison } from "./compare-members.ts";
 
 interface HashChecksOptions {
   readonly policy: HashCheckPolicy;

@@ -5,30 +5,30 @@
 import type { Clock, Logger, Random } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
 import type { ServiceImplementation } from "@sagong/rpc";
-import type { PeerChannels } from "../cluster/peer-channels.js";
-import type { HashCheckPolicy } from "../config/flags/maintenance.js";
-import type { StoreConfig } from "../config/store-config.js";
-import type { AppliedWaiters } from "../consensus/applied-waiters.js";
-import type { LinearizableReads } from "../consensus/linearizable-reads.js";
-import type { RequestProposer } from "../consensus/request-proposer.js";
-import type { MemberDisk } from "../disk/member-disk.js";
-import { StoreError } from "../errors/store-error.js";
+import type { PeerChannels } from "../cluster/peer-channels.ts";
+import type { HashCheckPolicy } from "../config/flags/maintenance.ts";
+import type { StoreConfig } from "../config/store-config.ts";
+import type { AppliedWaiters } from "../consensus/applied-waiters.ts";
+import type { LinearizableReads } from "../consensus/linearizable-reads.ts";
+import type { RequestProposer } from "../consensus/request-proposer.ts";
+import type { MemberDisk } from "../disk/member-disk.ts";
+import { StoreError } from "../errors/store-error.ts";
 import {
   AlarmAction,
   AlarmType,
   type HashKVRequest,
   type HashKVResponse,
   type SnapshotResponse,
-} from "../gen/rpc.js";
-import { DamageReport, type ServedChecksums } from "../gen/store.js";
-import type { Gate } from "../rpc/gate-calls.js";
-import type { OpenState } from "../state/open-state.js";
-import type { StepDriver } from "../state/step-driver.js";
-import { compareMembers } from "./compare-members.js";
-import { HashChecks } from "./hash-checks.js";
-import { createPeerStateService } from "./peer-state-service.js";
-import { Repair } from "./repair.js";
-import { computeServedChecksums } from "./served-checksums.js";
+} from "../gen/rpc.ts";
+import { DamageReport, type ServedChecksums } from "../gen/store.ts";
+import type { Gate } from "../rpc/gate-calls.ts";
+import type { OpenState } from "../state/open-state.ts";
+import type { StepDriver } from "../state/step-driver.ts";
+import { compareMembers } from "./compare-members.ts";
+import { HashChecks } from "./hash-checks.ts";
+import { createPeerStateService } from "./peer-state-service.ts";
+import { Repair } from "./repair.ts";
+import { computeServedChecksums } from "./served-checksums.ts";
 
 interface IntegrityDependencies {
   readonly config: Pick<StoreConfig, "corruptCheck" | "comparesAfterStart">;

@@ -9,11 +9,11 @@ import {
   type MethodDescriptor,
   type ServiceImplementation,
 } from "@sagong/rpc";
-import type { AppliedWaiters } from "../consensus/applied-waiters.js";
-import type { LinearizableReads } from "../consensus/linearizable-reads.js";
-import { StoreError } from "../errors/store-error.js";
-import { HashKVRequest, HashKVResponse } from "../gen/rpc.js";
-import { ImagePart, ImageRequest, ServedChecksums, ServedRequest } from "../gen/store.js";
+import type { AppliedWaiters } from "../consensus/applied-waiters.ts";
+import type { LinearizableReads } from "../consensus/linearizable-reads.ts";
+import { StoreError } from "../errors/store-error.ts";
+import { HashKVRequest, HashKVResponse } from "../gen/rpc.ts";
+import { ImagePart, ImageRequest, ServedChecksums, ServedRequest } from "../gen/store.ts";
 
 const PeerStateService: {
   readonly name: string;

@@ -1,6 +1,6 @@
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { Repair } from "./repair.js";
+import { Repair } from "./repair.ts";
 
 /** Starts the repair of member 1, which lasts until the end of the test. Its peers are 2 and 3. */
 function startLongRepair() {

@@ -6,13 +6,13 @@
  */
 import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
 import { type RaftNode, SnapshotRefusedError } from "@sagong/raft";
-import type { AlarmsAndDowngrade } from "../apply/alarms-and-downgrade.js";
-import { idText } from "../cluster/identity.js";
-import type { Membership } from "../cluster/membership.js";
-import type { PeerChannels } from "../cluster/peer-channels.js";
-import type { DamageReport } from "../gen/store.js";
-import type { ResettableStateMachine } from "../state/resettable-state-machine.js";
-import { fetchSnapshot } from "./peer-state-service.js";
+import type { AlarmsAndDowngrade } from "../apply/alarms-and-downgrade.ts";
+import { idText } from "../cluster/identity.ts";
+import type { Membership } from "../cluster/membership.ts";
+import type { PeerChannels } from "../cluster/peer-channels.ts";
+import type { DamageReport } from "../gen/store.ts";
+import type { ResettableStateMachine } from "../state/resettable-state-machine.ts";
+import { fetchSnapshot } from "./peer-state-service.ts";
 
 interface RepairOptions {
   readonly memberId: bigint;

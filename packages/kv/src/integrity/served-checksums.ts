@@ -4,13 +4,13 @@
  * content of those versions.
  */
 import { crc32c, encodeUtf8 } from "@sagong/base";
-import type { ChecksumRecords } from "../apply/served-records.js";
-import type { ServedChecksums } from "../gen/store.js";
-import { fromBinaryString } from "../mvcc/binary-string.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { compareRevisions, endOf, revisionKey } from "../mvcc/revision.js";
-import { scanKeys } from "../mvcc/scan-keys.js";
-import { END_OF_TURN, type Steps, type Wait } from "../mvcc/steps.js";
+import type { ChecksumRecords } from "../apply/served-records.ts";
+import type { ServedChecksums } from "../gen/store.ts";
+import { fromBinaryString } from "../mvcc/binary-string.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import { compareRevisions, endOf, revisionKey } from "../mvcc/revision.ts";
+import { scanKeys } from "../mvcc/scan-keys.ts";
+import { END_OF_TURN, type Steps, type Wait } from "../mvcc/steps.ts";
 
 /** Throws if there is no record, or if a compaction overtakes the recorded revision. */
 export function* computeServedChecksums(

@@ -6,15 +6,15 @@
 import { type Clock, delay } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
 import { RpcError, StatusCode } from "@sagong/rpc";
-import { StoreError } from "../errors/store-error.js";
+import { StoreError } from "../errors/store-error.ts";
 import type {
   LeaseKeepAliveRequest,
   LeaseKeepAliveResponse,
   LeaseTimeToLiveRequest,
   LeaseTimeToLiveResponse,
-} from "../gen/rpc.js";
-import type { LeaseExpiry } from "./lease-expiry.js";
-import type { PeerLeases } from "../lease/peer-lease-service.js";
+} from "../gen/rpc.ts";
+import type { LeaseExpiry } from "./lease-expiry.ts";
+import type { PeerLeases } from "../lease/peer-lease-service.ts";
 
 /**
  * Answers lease requests locally, including those forwarded by peers. Throws "not leader" if this

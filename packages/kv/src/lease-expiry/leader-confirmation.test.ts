@@ -1,7 +1,7 @@
 import { VirtualClock } from "@sagong/base";
 import type { RaftStatus } from "@sagong/raft";
 import { describe, expect, it } from "vitest";
-import { FORMER_LEADER_MS, LeaderConfirmation } from "./leader-confirmation.js";
+import { FORMER_LEADER_MS, LeaderConfirmation } from "./leader-confirmation.ts";
 
 const settle = (): Promise<void> => new Promise((done) => setImmediate(done));
 

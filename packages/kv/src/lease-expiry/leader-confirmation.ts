@@ -11,7 +11,7 @@
  */
 import { type Clock, delay } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
-import type { LinearizableReads } from "../consensus/linearizable-reads.js";
+import type { LinearizableReads } from "../consensus/linearizable-reads.ts";
 
 /**
  * Time for which a majority's confirmation is valid. It is not configurable, because all members

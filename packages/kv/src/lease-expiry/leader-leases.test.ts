@@ -1,9 +1,9 @@
 import { errorText, VirtualClock } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import { StoreError } from "../errors/store-error.js";
-import { LeaderLeases } from "../lease-expiry/ask-leader.js";
-import type { PeerLeases } from "../lease/peer-lease-service.js";
+import { StoreError } from "../errors/store-error.ts";
+import { LeaderLeases } from "../lease-expiry/ask-leader.ts";
+import type { PeerLeases } from "../lease/peer-lease-service.ts";
 
 const settle = (): Promise<void> => new Promise((done) => setImmediate(done));
 

@@ -1,8 +1,8 @@
 import { setImmediate } from "node:timers/promises";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { Lessor } from "../lease/lessor.js";
-import { LeaseCheckpoints } from "./lease-checkpoints.js";
+import { Lessor } from "../lease/lessor.ts";
+import { LeaseCheckpoints } from "./lease-checkpoints.ts";
 
 it("saves most of a short term's time, and slows down to the interval in a long term", async () => {
   const [clock, lessor] = [new VirtualClock(), new Lessor()];

@@ -11,8 +11,8 @@
  *    that loads a database of such a release drops the checkpoints of all terms up to then.
  */
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
-import type { LeaseCheckpoint } from "../gen/store.js";
-import type { Lessor } from "../lease/lessor.js";
+import type { LeaseCheckpoint } from "../gen/store.ts";
+import type { Lessor } from "../lease/lessor.ts";
 
 interface LeaseCheckpointsOptions {
   readonly lessor: Lessor;

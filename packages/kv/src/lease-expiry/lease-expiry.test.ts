@@ -1,9 +1,9 @@
 import { silentLogger, VirtualClock } from "@sagong/base";
 import type { RaftRole, RaftStatus } from "@sagong/raft";
 import { describe, expect, it } from "vitest";
-import { AppliedWaiters } from "../consensus/applied-waiters.js";
-import { LeaseExpiry } from "./lease-expiry.js";
-import { Lessor } from "../lease/lessor.js";
+import { AppliedWaiters } from "../consensus/applied-waiters.ts";
+import { LeaseExpiry } from "./lease-expiry.ts";
+import { Lessor } from "../lease/lessor.ts";
 
 const settle = (): Promise<void> => new Promise((done) => setImmediate(done));
 

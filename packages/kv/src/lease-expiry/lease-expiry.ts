@@ -16,11 +16,11 @@
  */
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
 import type { RaftNode, RaftStatus } from "@sagong/raft";
-import type { AppliedWaiters } from "../consensus/applied-waiters.js";
-import { StoreError } from "../errors/store-error.js";
-import type { Lessor } from "../lease/lessor.js";
-import type { LeaseCheckpoints } from "./lease-checkpoints.js";
-import { FORMER_LEADER_MS, type LeaderConfirmation } from "./leader-confirmation.js";
+import type { AppliedWaiters } from "../consensus/applied-waiters.ts";
+import { StoreError } from "../errors/store-error.ts";
+import type { Lessor } from "../lease/lessor.ts";
+import type { LeaseCheckpoints } from "./lease-checkpoints.ts";
+import { FORMER_LEADER_MS, type LeaderConfirmation } from "./leader-confirmation.ts";
 
 interface LeaseExpiryOptions {
   readonly lessor: Lessor;

@@ -3,7 +3,7 @@
  * so its renewal need not wait for them. They may take seconds, for example to delete many keys.
  */
 import { proposalsOf, type RaftNode } from "@sagong/raft";
-import { RequestBatch } from "../gen/store.js";
+import { RequestBatch } from "../gen/store.ts";
 
 export class PendingRevocations {
   readonly #raft: Pick<RaftNode, "status" | "inspect">;

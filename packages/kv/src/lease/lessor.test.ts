@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Lessor } from "./lessor.js";
+import { Lessor } from "./lessor.ts";
 
 describe("Lessor", () => {
   it("sortedByExpiry() sorts by expiry time, or by ID if no expiry is known", () => {

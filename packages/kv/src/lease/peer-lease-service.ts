@@ -15,7 +15,7 @@ import {
   LeaseKeepAliveResponse,
   LeaseTimeToLiveRequest,
   LeaseTimeToLiveResponse,
-} from "../gen/rpc.js";
+} from "../gen/rpc.ts";
 
 const PeerLeaseService: {
   readonly name: string;

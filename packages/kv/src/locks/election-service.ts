@@ -1,7 +1,7 @@
 /** v3electionpb.Election: the first candidate in a queue is the leader and publishes a value. */
 import { equalBytes } from "@sagong/base";
 import { implement, type ServerCall, type ServiceImplementation } from "@sagong/rpc";
-import { leave, type QueueEntry, setValue } from "../client/queue.js";
+import { leave, type QueueEntry, setValue } from "../client/queue.ts";
 import {
   type CampaignRequest,
   CampaignResponse,
@@ -13,8 +13,8 @@ import {
   ProclaimResponse,
   type ResignRequest,
   ResignResponse,
-} from "../gen/election.js";
-import { queueCall, type QueueDependencies, refusal, withoutStatusCodes } from "./queue-calls.js";
+} from "../gen/election.ts";
+import { queueCall, type QueueDependencies, refusal, withoutStatusCodes } from "./queue-calls.ts";
 
 export function createElectionService(around: QueueDependencies): ServiceImplementation {
   const elections = new Elections(around);

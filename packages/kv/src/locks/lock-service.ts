@@ -1,6 +1,6 @@
 import { implement, type ServerCall, type ServiceImplementation } from "@sagong/rpc";
-import { LockResponse, LockService, type LockRequest, UnlockResponse } from "../gen/lock.js";
-import { queueCall, type QueueDependencies, refusal, withoutStatusCodes } from "./queue-calls.js";
+import { LockResponse, LockService, type LockRequest, UnlockResponse } from "../gen/lock.ts";
+import { queueCall, type QueueDependencies, refusal, withoutStatusCodes } from "./queue-calls.ts";
 import { EMPTY_BYTES } from "@sagong/base";
 
 /** Creates the gRPC service v3lockpb.Lock. */

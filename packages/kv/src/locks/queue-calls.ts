@@ -4,9 +4,9 @@
  */
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { type LocalChannel, RpcError, type ServerCall, StatusCode } from "@sagong/rpc";
-import { createEtcdClient } from "../client/create-etcd-client.js";
-import type { EtcdClient } from "../client/etcd-client.js";
-import { leave, type QueueEntry, Queue } from "../client/queue.js";
+import { createEtcdClient } from "../client/create-etcd-client.ts";
+import type { EtcdClient } from "../client/etcd-client.ts";
+import { leave, type QueueEntry, Queue } from "../client/queue.ts";
 
 export interface QueueDependencies {
   /** A channel to the member's own services. */

@@ -2,15 +2,15 @@
  * Users and roles as in etcd's Auth service. Changes go through the log, with password hashes
  * instead of passwords. Reads are linearizable.
  */
-import type { EmptyResponse } from "../apply/request-types.js";
-import type { AuthChange } from "../auth/auth-store.js";
-import type { Access } from "../authentication/access.js";
-import type { Caller } from "../authentication/authenticator.js";
-import type { Passwords } from "../authentication/passwords.js";
-import type { TokenProvider } from "../authentication/token-provider.js";
-import type { LinearizableReads } from "../consensus/linearizable-reads.js";
-import type { RequestProposer } from "../consensus/request-proposer.js";
-import { StoreError } from "../errors/store-error.js";
+import type { EmptyResponse } from "../apply/request-types.ts";
+import type { AuthChange } from "../auth/auth-store.ts";
+import type { Access } from "../authentication/access.ts";
+import type { Caller } from "../authentication/authenticator.ts";
+import type { Passwords } from "../authentication/passwords.ts";
+import type { TokenProvider } from "../authentication/token-provider.ts";
+import type { LinearizableReads } from "../consensus/linearizable-reads.ts";
+import type { RequestProposer } from "../consensus/request-proposer.ts";
+import { StoreError } from "../errors/store-error.ts";
 import type {
   AuthenticateRequest,
   AuthenticateResponse,
@@ -20,8 +20,8 @@ import type {
   AuthUserGetResponse,
   AuthUserListResponse,
   ResponseHeader,
-} from "../gen/rpc.js";
-import type { AuthApi } from "../rpc/store-api.js";
+} from "../gen/rpc.ts";
+import type { AuthApi } from "../rpc/store-api.ts";
 
 interface AuthRequestsDependencies extends Access {
   readonly tokens: TokenProvider;

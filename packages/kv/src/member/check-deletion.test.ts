@@ -3,12 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { StatusCode } from "@sagong/rpc";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { DiskBudget } from "../backend/disk-budget.js";
-import { levelDatabases } from "../backend/level-databases.js";
-import { DeleteRangeRequest, type RequestOp, TxnRequest } from "../gen/rpc.js";
-import { runAll } from "../mvcc/steps.js";
-import { StateFixture, text } from "../testing/state-fixture.js";
-import { checkDeletionsFit, rangeDeletionsIn, writeIfDeletionsFit } from "./check-deletion.js";
+import { DiskBudget } from "../backend/disk-budget.ts";
+import { levelDatabases } from "../backend/level-databases.ts";
+import { DeleteRangeRequest, type RequestOp, TxnRequest } from "../gen/rpc.ts";
+import { runAll } from "../mvcc/steps.ts";
+import { StateFixture, text } from "../testing/state-fixture.ts";
+import { checkDeletionsFit, rangeDeletionsIn, writeIfDeletionsFit } from "./check-deletion.ts";
 
 const deletion = (key: string, rangeEnd = ""): DeleteRangeRequest =>
   DeleteRangeRequest.create({ key: text(key), rangeEnd: text(rangeEnd) });

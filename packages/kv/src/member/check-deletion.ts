@@ -1,15 +1,15 @@
 /** Refuses deletions that would exhaust the heap or the disk, before they enter the log. */
 import { compareText } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
-import { type DiskBudget, tombstoneBytesOf } from "../backend/disk-budget.js";
-import type { DeleteRangeRequest, PutRequest, TxnRequest } from "../gen/rpc.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import { keyRange } from "../mvcc/key-range.js";
-import type { KeyTotals } from "../mvcc/keys/index-entry.js";
-import type { KeyIndex } from "../mvcc/keys/key-index.js";
-import { fitsDeletion, type HeapUse } from "../upkeep/heap-use.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { Steps, Wait } from "../mvcc/steps.js";
+import { type DiskBudget, tombstoneBytesOf } from "../backend/disk-budget.ts";
+import type { DeleteRangeRequest, PutRequest, TxnRequest } from "../gen/rpc.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import { keyRange } from "../mvcc/key-range.ts";
+import type { KeyTotals } from "../mvcc/keys/index-entry.ts";
+import type { KeyIndex } from "../mvcc/keys/key-index.ts";
+import { fitsDeletion, type HeapUse } from "../upkeep/heap-use.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import type { Steps, Wait } from "../mvcc/steps.ts";
 
 interface CheckedState {
   readonly store: MvccStore;

@@ -4,15 +4,15 @@ import {
   type RequestKind,
   type Requests,
   type Responses,
-} from "../apply/request-types.js";
-import type { Authenticator, Caller } from "../authentication/authenticator.js";
-import type { DiskBudget } from "../backend/disk-budget.js";
-import type { RequestProposer } from "../consensus/request-proposer.js";
-import { StoreError } from "../errors/store-error.js";
-import { Lane } from "../fairness/client.js";
-import type { Fairness } from "../fairness/open-fairness.js";
-import { costOfWrite, keyOfWrite, SMALL_WRITE_COST } from "../fairness/write-cost.js";
-import type { Quota } from "../upkeep/space-quota.js";
+} from "../apply/request-types.ts";
+import type { Authenticator, Caller } from "../authentication/authenticator.ts";
+import type { DiskBudget } from "../backend/disk-budget.ts";
+import type { RequestProposer } from "../consensus/request-proposer.ts";
+import { StoreError } from "../errors/store-error.ts";
+import { Lane } from "../fairness/client.ts";
+import type { Fairness } from "../fairness/open-fairness.ts";
+import { costOfWrite, keyOfWrite, SMALL_WRITE_COST } from "../fairness/write-cost.ts";
+import type { Quota } from "../upkeep/space-quota.ts";
 
 interface ClientProposerParts {
   readonly log: RequestProposer;

@@ -18,26 +18,26 @@ import {
 } from "@sagong/base/real";
 import type { RaftStatus, RpcTransport } from "@sagong/raft";
 import { type Channel, createMemoryChannel, type ServiceImplementation } from "@sagong/rpc";
-import { readJwtKeys } from "../authentication/jwt-keys.js";
-import { type NameService, withDiscoveredMembers } from "../cluster/discover-members.js";
-import { FROM_ETCD } from "../cluster/history.js";
-import { type ClusterIdentity, idText } from "../cluster/identity.js";
-import { MemberHistory } from "../cluster/member-history.js";
-import type { StoreConfig } from "../config/store-config.js";
-import { hasEphemeralPort, type StoreUrl } from "../config/store-url.js";
-import { fenceEtcd } from "../disk/etcd-fence.js";
-import type { MemberDisk } from "../disk/member-disk.js";
-import { holdsEtcdFiles, nodeMemberDisk, TAKEOVER_FOLDER } from "../disk/node-member-disk.js";
-import type { EtcdSource } from "../follow/etcd-source.js";
-import { registerEventLoopLag } from "../http/event-loop-lag.js";
-import type { AcceptSocket } from "../http/gateway-socket.js";
-import { registerNetworkMetrics } from "../http/network-metrics.js";
-import { limitsForMemory } from "../mvcc/store-limits.js";
-import { WorkerJobThread } from "../state/worker-job-thread.js";
-import { openTls } from "../tls/open-tls.js";
-import { type RunningMember, startMember } from "./member.js";
-import { MemberListeners, type MemberTls } from "./member-listeners.js";
-import { connectPeer, createRaftTransport, findIdentity } from "./peer-connections.js";
+import { readJwtKeys } from "../authentication/jwt-keys.ts";
+import { type NameService, withDiscoveredMembers } from "../cluster/discover-members.ts";
+import { FROM_ETCD } from "../cluster/history.ts";
+import { type ClusterIdentity, idText } from "../cluster/identity.ts";
+import { MemberHistory } from "../cluster/member-history.ts";
+import type { StoreConfig } from "../config/store-config.ts";
+import { hasEphemeralPort, type StoreUrl } from "../config/store-url.ts";
+import { fenceEtcd } from "../disk/etcd-fence.ts";
+import type { MemberDisk } from "../disk/member-disk.ts";
+import { holdsEtcdFiles, nodeMemberDisk, TAKEOVER_FOLDER } from "../disk/node-member-disk.ts";
+import type { EtcdSource } from "../follow/etcd-source.ts";
+import { registerEventLoopLag } from "../http/event-loop-lag.ts";
+import type { AcceptSocket } from "../http/gateway-socket.ts";
+import { registerNetworkMetrics } from "../http/network-metrics.ts";
+import { limitsForMemory } from "../mvcc/store-limits.ts";
+import { WorkerJobThread } from "../state/worker-job-thread.ts";
+import { openTls } from "../tls/open-tls.ts";
+import { type RunningMember, startMember } from "./member.ts";
+import { MemberListeners, type MemberTls } from "./member-listeners.ts";
+import { connectPeer, createRaftTransport, findIdentity } from "./peer-connections.ts";
 
 export interface StoreDependencies {
   readonly clock: Clock;
@@ -89,7 +89,7 @@ export async function startStore(
 ): Promise<RunningStore> {
   if (!dependencies.disk && isDirectoryOfEtcd(config)) {
     // Imported late: most members never see etcd's files.
-    const { takeOver } = await import("../takeover/take-over.js");
+    const { takeOver } = await import("../takeover/take-over.ts");
     await takeOver(config, dependencies);
   }
   const store = new Store(await withDiscoveredMembers(config, dependencies), dependencies);
@@ -263,8 +263,8 @@ class Store implements RunningStore {
     const config = this.#config;
     if (!config.follow) return;
     // Imported late: most members follow no etcd.
-    const { EtcdSource } = await import("../follow/etcd-source.js");
-    const { makeFirstCopy } = await import("../follow/first-copy.js");
+    const { EtcdSource } = await import("../follow/etcd-source.ts");
+    const { makeFirstCopy } = await import("../follow/first-copy.ts");
     const around = { clock: this.#clock, logger: this.#logger };
     this.#source = new EtcdSource(config.follow, { ...around, dataDir: config.dataDir });
     await makeFirstCopy(config, this.#source, { ...around, signal: this.#signal });

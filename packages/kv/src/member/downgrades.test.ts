@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { DowngradeAction, DowngradeRequest } from "../gen/rpc.js";
-import { downgradeTarget } from "./downgrades.js";
+import { DowngradeAction, DowngradeRequest } from "../gen/rpc.ts";
+import { downgradeTarget } from "./downgrades.ts";
 
 const cluster = { major: 3, minor: 6 };
 

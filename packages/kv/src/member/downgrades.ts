@@ -2,8 +2,8 @@
  * Checks requests for a downgrade of the cluster, like etcd. A downgrade is possible only to the
  * previous minor version, and only one at a time.
  */
-import { StoreError } from "../errors/store-error.js";
-import { DowngradeAction, type DowngradeRequest } from "../gen/rpc.js";
+import { StoreError } from "../errors/store-error.ts";
+import { DowngradeAction, type DowngradeRequest } from "../gen/rpc.ts";
 
 export interface ClusterVersion {
   readonly major: number;

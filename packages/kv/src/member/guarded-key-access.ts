@@ -3,10 +3,10 @@
  * clients with a certificate from the authority that the store trusts. An in-process component that
  * forwards requests, such as a gateway, must also forward the original caller's identity.
  */
-import { GuardedKeys } from "../apply/guarded-keys.js";
-import type { Caller } from "../authentication/authenticator.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { PlainCompaction } from "./plain-compaction.js";
+import { GuardedKeys } from "../apply/guarded-keys.ts";
+import type { Caller } from "../authentication/authenticator.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import { PlainCompaction } from "./plain-compaction.ts";
 
 export class GuardedKeyAccess {
   readonly #keys: GuardedKeys;

@@ -2,8 +2,8 @@
  * Keeps the client listener closed while the member waits for its peers before joining. A client
  * that finds a closed port tries another member. A client that gets an error response might not.
  */
-import type { Bootstrap } from "../cluster/bootstrap.js";
-import { type Listener, NO_TRAFFIC } from "./listen-on-urls.js";
+import type { Bootstrap } from "../cluster/bootstrap.ts";
+import { type Listener, NO_TRAFFIC } from "./listen-on-urls.ts";
 
 export function hideWhileWaiting(
   first: Listener,

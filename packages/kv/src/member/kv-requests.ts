@@ -9,32 +9,32 @@
  */
 import { assert, type Clock, type Deferred } from "@sagong/base";
 import type { EncodedMessage } from "@sagong/rpc";
-import { AnswerCursor } from "../apply/answer-cursor.js";
-import type { Applier } from "../apply/applier.js";
-import type { ChunkPool } from "../apply/chunk-pool.js";
-import type { GuardedKeys } from "../apply/guarded-keys.js";
-import { lookUpRange, lookUpTxn } from "../apply/look-ups.js";
-import { isLargeDeletion, isLargeTxn } from "../apply/postponed-reads.js";
-import { openRange, type RangeCursor, type ReadableState } from "../apply/range-cursor.js";
-import { joinTxn, splitTxn } from "../apply/split-txn.js";
-import { isReadOnlyTxn, isSerializableTxn } from "../apply/txn.js";
+import { AnswerCursor } from "../apply/answer-cursor.ts";
+import type { Applier } from "../apply/applier.ts";
+import type { ChunkPool } from "../apply/chunk-pool.ts";
+import type { GuardedKeys } from "../apply/guarded-keys.ts";
+import { lookUpRange, lookUpTxn } from "../apply/look-ups.ts";
+import { isLargeDeletion, isLargeTxn } from "../apply/postponed-reads.ts";
+import { openRange, type RangeCursor, type ReadableState } from "../apply/range-cursor.ts";
+import { joinTxn, splitTxn } from "../apply/split-txn.ts";
+import { isReadOnlyTxn, isSerializableTxn } from "../apply/txn.ts";
 import {
   validateDeleteRange,
   validatePut,
   validateRange,
   validateTxn,
-} from "../apply/validate-request.js";
-import type { Access } from "../authentication/access.js";
-import type { Caller } from "../authentication/authenticator.js";
-import type { StateMedium } from "../backend/state-medium.js";
-import type { LinearizableReads } from "../consensus/linearizable-reads.js";
-import { PendingRead } from "../consensus/pending-read.js";
-import { StoreError } from "../errors/store-error.js";
-import { Lane } from "../fairness/client.js";
-import { hasRoom, readWithRoom, SMALL_ANSWER_BYTES } from "../fairness/large-answer.js";
-import type { Fairness } from "../fairness/open-fairness.js";
-import type { Ticket } from "../fairness/ticket.js";
-import { firstKeyOf } from "../fairness/write-cost.js";
+} from "../apply/validate-request.ts";
+import type { Access } from "../authentication/access.ts";
+import type { Caller } from "../authentication/authenticator.ts";
+import type { StateMedium } from "../backend/state-medium.ts";
+import type { LinearizableReads } from "../consensus/linearizable-reads.ts";
+import { PendingRead } from "../consensus/pending-read.ts";
+import { StoreError } from "../errors/store-error.ts";
+import { Lane } from "../fairness/client.ts";
+import { hasRoom, readWithRoom, SMALL_ANSWER_BYTES } from "../fairness/large-answer.ts";
+import type { Fairness } from "../fairness/open-fairness.ts";
+import type { Ticket } from "../fairness/ticket.ts";
+import { firstKeyOf } from "../fairness/write-cost.ts";
 import {
   type CompactionRequest,
   type CompactionResponse,
@@ -47,20 +47,20 @@ import {
   type ResponseHeader,
   TxnRequest,
   TxnResponse,
-} from "../gen/rpc.js";
-import type { WorkMetrics } from "../http/work-metrics.js";
-import type { KeyRange } from "../mvcc/key-range.js";
-import type { Steps, Wait } from "../mvcc/steps.js";
-import type { DeleteRangeAnswer, KvApi, RangeAnswer, TxnAnswer } from "../rpc/store-api.js";
-import type { BackgroundLoop } from "../state/background-loop.js";
-import type { StepDriver } from "../state/step-driver.js";
-import type { HeapUse } from "../upkeep/heap-use.js";
-import { allLeasesFit, rangeDeletionsIn, writeIfDeletionsFit } from "./check-deletion.js";
-import type { ClientProposer } from "./client-proposer.js";
-import type { GuardedKeyAccess } from "./guarded-key-access.js";
-import { ANSWER_BYTES_MAX, finishRange } from "./large-range.js";
-import { streamRange, validateRangeStream } from "./range-stream.js";
-import type { HeaderFactory } from "./response-headers.js";
+} from "../gen/rpc.ts";
+import type { WorkMetrics } from "../http/work-metrics.ts";
+import type { KeyRange } from "../mvcc/key-range.ts";
+import type { Steps, Wait } from "../mvcc/steps.ts";
+import type { DeleteRangeAnswer, KvApi, RangeAnswer, TxnAnswer } from "../rpc/store-api.ts";
+import type { BackgroundLoop } from "../state/background-loop.ts";
+import type { StepDriver } from "../state/step-driver.ts";
+import type { HeapUse } from "../upkeep/heap-use.ts";
+import { allLeasesFit, rangeDeletionsIn, writeIfDeletionsFit } from "./check-deletion.ts";
+import type { ClientProposer } from "./client-proposer.ts";
+import type { GuardedKeyAccess } from "./guarded-key-access.ts";
+import { ANSWER_BYTES_MAX, finishRange } from "./large-range.ts";
+import { streamRange, validateRangeStream } from "./range-stream.ts";
+import type { HeaderFactory } from "./response-headers.ts";
 
 interface KvRequestsParts extends ReadableState {
   readonly driver: StepDriver;

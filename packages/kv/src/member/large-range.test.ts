@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { Lane } from "../fairness/client.js";
-import { StepDriver } from "../state/step-driver.js";
-import { ClientsFixture } from "../testing/clients-fixture.js";
-import { StateFixture } from "../testing/state-fixture.js";
-import { finishRange } from "./large-range.js";
+import { Lane } from "../fairness/client.ts";
+import { StepDriver } from "../state/step-driver.ts";
+import { ClientsFixture } from "../testing/clients-fixture.ts";
+import { StateFixture } from "../testing/state-fixture.ts";
+import { finishRange } from "./large-range.ts";
 
 it("finishRange() closes the cursor and runs no further step when the client has left", async () => {
   const client = new AbortController();

@@ -1,9 +1,9 @@
 /** Reads an answer that is too large for one turn. All steps read the same revision (range-cursor.ts). */
 import { RpcError, StatusCode } from "@sagong/rpc";
-import type { RangeCursor } from "../apply/range-cursor.js";
-import type { Ticket } from "../fairness/ticket.js";
-import { END_OF_TURN, type Steps, type Wait } from "../mvcc/steps.js";
-import type { StepDriver } from "../state/step-driver.js";
+import type { RangeCursor } from "../apply/range-cursor.ts";
+import type { Ticket } from "../fairness/ticket.ts";
+import { END_OF_TURN, type Steps, type Wait } from "../mvcc/steps.ts";
+import type { StepDriver } from "../state/step-driver.ts";
 
 type Cursor = Pick<RangeCursor, "readAhead" | "step" | "close" | "byteLength">;
 

@@ -3,12 +3,12 @@
  * and remaining times come from the leader. The list of leases is a linearizable read.
  */
 import { EMPTY_BYTES, type Random, randomId } from "@sagong/base";
-import { type GuardedKeys, isReservedLease, reservedLease } from "../apply/guarded-keys.js";
-import type { Access } from "../authentication/access.js";
-import type { Caller } from "../authentication/authenticator.js";
-import type { LinearizableReads } from "../consensus/linearizable-reads.js";
-import { Lane } from "../fairness/client.js";
-import type { Fairness } from "../fairness/open-fairness.js";
+import { type GuardedKeys, isReservedLease, reservedLease } from "../apply/guarded-keys.ts";
+import type { Access } from "../authentication/access.ts";
+import type { Caller } from "../authentication/authenticator.ts";
+import type { LinearizableReads } from "../consensus/linearizable-reads.ts";
+import { Lane } from "../fairness/client.ts";
+import type { Fairness } from "../fairness/open-fairness.ts";
 import type {
   LeaseGrantRequest,
   LeaseGrantResponse,
@@ -19,19 +19,19 @@ import type {
   LeaseRevokeResponse,
   LeaseTimeToLiveRequest,
   LeaseTimeToLiveResponse,
-} from "../gen/rpc.js";
-import { LeaseRevocation } from "../gen/store.js";
-import type { Lease, Lessor } from "../lease/lessor.js";
-import { minTtlSeconds } from "../lease/min-ttl.js";
-import type { PeerLeases } from "../lease/peer-lease-service.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import type { LeaseApi } from "../rpc/store-api.js";
-import type { StepDriver } from "../state/step-driver.js";
-import type { ClientProposer } from "./client-proposer.js";
-import type { GuardedKeyAccess } from "./guarded-key-access.js";
-import type { HeaderFactory } from "./response-headers.js";
-import type { ReadableState } from "../apply/range-cursor.js";
-import type { Steps } from "../mvcc/steps.js";
+} from "../gen/rpc.ts";
+import { LeaseRevocation } from "../gen/store.ts";
+import type { Lease, Lessor } from "../lease/lessor.ts";
+import { minTtlSeconds } from "../lease/min-ttl.ts";
+import type { PeerLeases } from "../lease/peer-lease-service.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import type { LeaseApi } from "../rpc/store-api.ts";
+import type { StepDriver } from "../state/step-driver.ts";
+import type { ClientProposer } from "./client-proposer.ts";
+import type { GuardedKeyAccess } from "./guarded-key-access.ts";
+import type { HeaderFactory } from "./response-headers.ts";
+import type { ReadableState } from "../apply/range-cursor.ts";
+import type { Steps } from "../mvcc/steps.ts";
 
 interface LeaseRequestsParts extends ReadableState {
   readonly driver: StepDriver;

@@ -1,6 +1,6 @@
 import { networkInterfaces } from "node:os";
 import { expect, it, onTestFinished } from "vitest";
-import { listen } from "./listen-on-urls.js";
+import { listen } from "./listen-on-urls.ts";
 
 it("listen() serves both families on 0.0.0.0, as Go does", async ({ skip }) => {
   const addresses = Object.values(networkInterfaces()).flat();

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { listen } from "./listen-on-urls.js";
+import { listen } from "./listen-on-urls.ts";
 
 const url = (port: number) => ({ text: `http://127.0.0.1:${port}`, host: "127.0.0.1", port });
 

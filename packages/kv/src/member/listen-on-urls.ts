@@ -17,7 +17,7 @@ import {
   type Traffic,
   type Transport,
 } from "@sagong/rpc";
-import { isHttps, type StoreUrl } from "../config/store-url.js";
+import { isHttps, type StoreUrl } from "../config/store-url.ts";
 
 export interface ListenerOptions {
   /** Two URLs with the same address, one with http and one with https, share a port. */

@@ -6,13 +6,13 @@
 import { type Clock, ETCD_API_VERSION, type Histogram, SAGONG_BUILD } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
 import { RpcError, StatusCode } from "@sagong/rpc";
-import type { AlarmsAndDowngrade } from "../apply/alarms-and-downgrade.js";
-import type { Caller } from "../authentication/authenticator.js";
-import type { SnapshotStreams } from "../backup/send-snapshot.js";
-import type { MemberChanges } from "../cluster/member-changes.js";
-import type { LinearizableReads } from "../consensus/linearizable-reads.js";
-import { FULL_ALONE_TEXT, SHORTAGE_TEXTS } from "../errors/space-shortage.js";
-import { StoreError } from "../errors/store-error.js";
+import type { AlarmsAndDowngrade } from "../apply/alarms-and-downgrade.ts";
+import type { Caller } from "../authentication/authenticator.ts";
+import type { SnapshotStreams } from "../backup/send-snapshot.ts";
+import type { MemberChanges } from "../cluster/member-changes.ts";
+import type { LinearizableReads } from "../consensus/linearizable-reads.ts";
+import { FULL_ALONE_TEXT, SHORTAGE_TEXTS } from "../errors/space-shortage.ts";
+import { StoreError } from "../errors/store-error.ts";
 import {
   AlarmAction,
   type AlarmMember,
@@ -41,19 +41,19 @@ import {
   type MoveLeaderResponse,
   type SnapshotResponse,
   StatusResponse,
-} from "../gen/rpc.js";
-import type { WorkMetrics } from "../http/work-metrics.js";
-import type { JobThread } from "../mvcc/job-host.js";
-import type { HashResult } from "../mvcc/hash-store.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { Steps, Wait } from "../mvcc/steps.js";
-import type { ClusterApi, MaintenanceApi } from "../rpc/store-api.js";
-import type { StepDriver } from "../state/step-driver.js";
-import type { Quota } from "../upkeep/space-quota.js";
-import type { ClientProposer } from "./client-proposer.js";
-import { type ClusterVersion, downgradeTarget } from "./downgrades.js";
-import type { GuardedKeyAccess } from "./guarded-key-access.js";
-import type { HeaderFactory } from "./response-headers.js";
+} from "../gen/rpc.ts";
+import type { WorkMetrics } from "../http/work-metrics.ts";
+import type { JobThread } from "../mvcc/job-host.ts";
+import type { HashResult } from "../mvcc/hash-store.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import type { Steps, Wait } from "../mvcc/steps.ts";
+import type { ClusterApi, MaintenanceApi } from "../rpc/store-api.ts";
+import type { StepDriver } from "../state/step-driver.ts";
+import type { Quota } from "../upkeep/space-quota.ts";
+import type { ClientProposer } from "./client-proposer.ts";
+import { type ClusterVersion, downgradeTarget } from "./downgrades.ts";
+import type { GuardedKeyAccess } from "./guarded-key-access.ts";
+import type { HeaderFactory } from "./response-headers.ts";
 
 interface MaintenanceRequestsParts {
   readonly memberId: bigint;

@@ -10,17 +10,17 @@ import {
   type ServiceImplementation,
   type UnauthenticatedLimits,
 } from "@sagong/rpc";
-import type { StoreConfig } from "../config/store-config.js";
-import { FILE_DESCRIPTORS } from "../gen/file-descriptors.js";
-import type { AcceptSocket } from "../http/gateway-socket.js";
-import { createHttpHandler, type HttpHandlerOptions } from "../http/http-handler.js";
-import { nodeProfiles } from "../http/profiles.js";
-import { WebAccess } from "../http/cors-and-host-whitelist.js";
-import type { OpenTls } from "../tls/open-tls.js";
-import { hideWhileWaiting } from "./hide-while-waiting.js";
-import { listen, type Listener, type ListenerOptions, NO_TRAFFIC } from "./listen-on-urls.js";
-import type { RunningMember } from "./member.js";
-import { GRPC_OVERHEAD_BYTES } from "./open-services.js";
+import type { StoreConfig } from "../config/store-config.ts";
+import { FILE_DESCRIPTORS } from "../gen/file-descriptors.ts";
+import type { AcceptSocket } from "../http/gateway-socket.ts";
+import { createHttpHandler, type HttpHandlerOptions } from "../http/http-handler.ts";
+import { nodeProfiles } from "../http/profiles.ts";
+import { WebAccess } from "../http/cors-and-host-whitelist.ts";
+import type { OpenTls } from "../tls/open-tls.ts";
+import { hideWhileWaiting } from "./hide-while-waiting.ts";
+import { listen, type Listener, type ListenerOptions, NO_TRAFFIC } from "./listen-on-urls.ts";
+import type { RunningMember } from "./member.ts";
+import { GRPC_OVERHEAD_BYTES } from "./open-services.ts";
 
 export interface MemberTls {
   readonly client: OpenTls | undefined;

@@ -9,24 +9,24 @@
  */
 import { delay, errorText, MetricsRegistry, seededRandom } from "@sagong/base";
 import { type RaftNode, startRaftNode } from "@sagong/raft";
-import { createBootstrapService } from "../cluster/bootstrap-service.js";
-import { Bootstrap } from "../cluster/bootstrap.js";
-import { MembershipFollower } from "../cluster/membership-follower.js";
-import { recordRefusal, recordRejoinPoint } from "../cluster/data-dir.js";
-import { idText } from "../cluster/identity.js";
-import type { StoreConfig } from "../config/store-config.js";
-import { hasEphemeralPort } from "../config/store-url.js";
-import { checkFollowFlag } from "../follow/check-follow-flag.js";
-import { createRaftMetrics } from "../http/raft-metrics.js";
-import { createStoreMetrics, type StoreMetrics } from "../http/store-metrics.js";
-import { ClientActivity } from "../rpc/client-activity.js";
-import { isDamage } from "../state/load-state.js";
-import { gateCalls } from "../rpc/gate-calls.js";
-import { BACKLOG_BYTES_MAX } from "../state/kv-state-machine.js";
-import { isNew, type OpenState, openState } from "../state/open-state.js";
-import { StepDriver } from "../state/step-driver.js";
-import { type MemberParts, openParts } from "./open-parts.js";
-import type { MemberDependencies } from "./surroundings.js";
+import { createBootstrapService } from "../cluster/bootstrap-service.ts";
+import { Bootstrap } from "../cluster/bootstrap.ts";
+import { MembershipFollower } from "../cluster/membership-follower.ts";
+import { recordRefusal, recordRejoinPoint } from "../cluster/data-dir.ts";
+import { idText } from "../cluster/identity.ts";
+import type { StoreConfig } from "../config/store-config.ts";
+import { hasEphemeralPort } from "../config/store-url.ts";
+import { checkFollowFlag } from "../follow/check-follow-flag.ts";
+import { createRaftMetrics } from "../http/raft-metrics.ts";
+import { createStoreMetrics, type StoreMetrics } from "../http/store-metrics.ts";
+import { ClientActivity } from "../rpc/client-activity.ts";
+import { isDamage } from "../state/load-state.ts";
+import { gateCalls } from "../rpc/gate-calls.ts";
+import { BACKLOG_BYTES_MAX } from "../state/kv-state-machine.ts";
+import { isNew, type OpenState, openState } from "../state/open-state.ts";
+import { StepDriver } from "../state/step-driver.ts";
+import { type MemberParts, openParts } from "./open-parts.ts";
+import type { MemberDependencies } from "./surroundings.ts";
 
 /** etcd warns of a sync from the same duration on. */
 const SLOW_SYNC_SECONDS = 1;

@@ -3,11 +3,11 @@
  * serving lagging watchers, and dropping old changes from memory.
  */
 import type { Timer } from "@sagong/base";
-import { END_OF_TURN } from "../mvcc/steps.js";
-import { BackgroundLoop } from "../state/background-loop.js";
-import { createCompactionLoop } from "../state/compaction-loop.js";
-import { createMergeLoop, createVerifyLoop } from "../state/index-loops.js";
-import type { MemberContext } from "./surroundings.js";
+import { END_OF_TURN } from "../mvcc/steps.ts";
+import { BackgroundLoop } from "../state/background-loop.ts";
+import { createCompactionLoop } from "../state/compaction-loop.ts";
+import { createMergeLoop, createVerifyLoop } from "../state/index-loops.ts";
+import type { MemberContext } from "./surroundings.ts";
 
 export interface BackgroundTasks {
   readonly compaction: BackgroundLoop;

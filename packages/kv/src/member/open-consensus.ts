@@ -1,16 +1,16 @@
 /** Opens the consensus components: proposals, linearizable reads, and leader tracking. */
 import { randomBelow } from "@sagong/base";
 import { ProposalRefusedError } from "@sagong/raft";
-import type { ApplyResponse, ApplyResult } from "../apply/applier.js";
-import { AppliedWaiters } from "../consensus/applied-waiters.js";
-import { LeaderPresenceMonitor } from "../consensus/leader-presence.js";
-import { LinearizableReads } from "../consensus/linearizable-reads.js";
-import { Proposals } from "../consensus/proposals.js";
-import { RequestProposer } from "../consensus/request-proposer.js";
-import { lastEntryWithData, StartupGate } from "../consensus/startup-gate.js";
-import { BACKLOG_BYTES_MAX } from "../state/kv-state-machine.js";
-import { type HeaderFactory, responseOf } from "./response-headers.js";
-import type { MemberContext } from "./surroundings.js";
+import type { ApplyResponse, ApplyResult } from "../apply/applier.ts";
+import { AppliedWaiters } from "../consensus/applied-waiters.ts";
+import { LeaderPresenceMonitor } from "../consensus/leader-presence.ts";
+import { LinearizableReads } from "../consensus/linearizable-reads.ts";
+import { Proposals } from "../consensus/proposals.ts";
+import { RequestProposer } from "../consensus/request-proposer.ts";
+import { lastEntryWithData, StartupGate } from "../consensus/startup-gate.ts";
+import { BACKLOG_BYTES_MAX } from "../state/kv-state-machine.ts";
+import { type HeaderFactory, responseOf } from "./response-headers.ts";
+import type { MemberContext } from "./surroundings.ts";
 
 export interface Consensus {
   /** Maximum duration of a request, as in etcd. */

@@ -3,22 +3,22 @@
  * knows the remaining TTLs.
  */
 import type { ServiceImplementation } from "@sagong/rpc";
-import type { PeerChannels } from "../cluster/peer-channels.js";
-import { type LeaseCheckpoint, LeaseRevocation } from "../gen/store.js";
-import { LeaderLeases, LocalLeases } from "../lease-expiry/ask-leader.js";
-import { LeaderConfirmation } from "../lease-expiry/leader-confirmation.js";
-import { LeaseCheckpoints } from "../lease-expiry/lease-checkpoints.js";
-import { LeaseExpiry } from "../lease-expiry/lease-expiry.js";
-import { PendingRevocations } from "../lease-expiry/pending-revocations.js";
+import type { PeerChannels } from "../cluster/peer-channels.ts";
+import { type LeaseCheckpoint, LeaseRevocation } from "../gen/store.ts";
+import { LeaderLeases, LocalLeases } from "../lease-expiry/ask-leader.ts";
+import { LeaderConfirmation } from "../lease-expiry/leader-confirmation.ts";
+import { LeaseCheckpoints } from "../lease-expiry/lease-checkpoints.ts";
+import { LeaseExpiry } from "../lease-expiry/lease-expiry.ts";
+import { PendingRevocations } from "../lease-expiry/pending-revocations.ts";
 import {
   createPeerLeaseService,
   type PeerLeases,
   createPeerLeaseClient,
-} from "../lease/peer-lease-service.js";
-import type { Consensus } from "./open-consensus.js";
-import type { MemberContext } from "./surroundings.js";
-import { fromBinaryString } from "../mvcc/binary-string.js";
-import { scanLease } from "../mvcc/scan-keys.js";
+} from "../lease/peer-lease-service.ts";
+import type { Consensus } from "./open-consensus.ts";
+import type { MemberContext } from "./surroundings.ts";
+import { fromBinaryString } from "../mvcc/binary-string.ts";
+import { scanLease } from "../mvcc/scan-keys.ts";
 
 export interface Leases {
   /** Sends requests to the leader, which may be this member. */

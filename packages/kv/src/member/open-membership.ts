@@ -1,12 +1,12 @@
 /** Sets up membership changes and the publishing of this member's client URLs. */
-import { DEFAULT_RULES } from "../cluster/check-reconfiguration.js";
-import { MemberChanges } from "../cluster/member-changes.js";
-import type { PeerChannels } from "../cluster/peer-channels.js";
-import { publishAttributes } from "../cluster/publish-attributes.js";
-import type { MemberChange } from "../gen/store.js";
-import type { Consensus } from "./open-consensus.js";
-import type { HeaderFactory } from "./response-headers.js";
-import type { MemberContext } from "./surroundings.js";
+import { DEFAULT_RULES } from "../cluster/check-reconfiguration.ts";
+import { MemberChanges } from "../cluster/member-changes.ts";
+import type { PeerChannels } from "../cluster/peer-channels.ts";
+import { publishAttributes } from "../cluster/publish-attributes.ts";
+import type { MemberChange } from "../gen/store.ts";
+import type { Consensus } from "./open-consensus.ts";
+import type { HeaderFactory } from "./response-headers.ts";
+import type { MemberContext } from "./surroundings.ts";
 
 export interface MembershipPart {
   readonly changes: MemberChanges;

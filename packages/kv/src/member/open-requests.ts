@@ -1,20 +1,20 @@
 /** Opens the handlers of clients' requests: keys, leases, and the administration of the member. */
-import { ChunkPool } from "../apply/chunk-pool.js";
-import type { Access } from "../authentication/access.js";
-import { SnapshotStreams } from "../backup/send-snapshot.js";
-import type { Fairness } from "../fairness/open-fairness.js";
-import type { Upkeep } from "../upkeep/open-upkeep.js";
-import { ClientProposer } from "./client-proposer.js";
-import type { GuardedKeyAccess } from "./guarded-key-access.js";
-import { KvRequests } from "./kv-requests.js";
-import { LeaseRequests } from "./lease-requests.js";
-import { MaintenanceRequests } from "./maintenance-requests.js";
-import type { BackgroundTasks } from "./open-background.js";
-import type { Consensus } from "./open-consensus.js";
-import type { Leases } from "./open-leases.js";
-import type { MembershipPart } from "./open-membership.js";
-import type { HeaderFactory } from "./response-headers.js";
-import type { MemberContext } from "./surroundings.js";
+import { ChunkPool } from "../apply/chunk-pool.ts";
+import type { Access } from "../authentication/access.ts";
+import { SnapshotStreams } from "../backup/send-snapshot.ts";
+import type { Fairness } from "../fairness/open-fairness.ts";
+import type { Upkeep } from "../upkeep/open-upkeep.ts";
+import { ClientProposer } from "./client-proposer.ts";
+import type { GuardedKeyAccess } from "./guarded-key-access.ts";
+import { KvRequests } from "./kv-requests.ts";
+import { LeaseRequests } from "./lease-requests.ts";
+import { MaintenanceRequests } from "./maintenance-requests.ts";
+import type { BackgroundTasks } from "./open-background.ts";
+import type { Consensus } from "./open-consensus.ts";
+import type { Leases } from "./open-leases.ts";
+import type { MembershipPart } from "./open-membership.ts";
+import type { HeaderFactory } from "./response-headers.ts";
+import type { MemberContext } from "./surroundings.ts";
 
 export interface RequestHandlers {
   readonly kv: KvRequests;

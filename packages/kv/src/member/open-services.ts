@@ -8,38 +8,38 @@ import {
   type ServerCall,
   type ServiceImplementation,
 } from "@sagong/rpc";
-import type { Access } from "../authentication/access.js";
-import type { Fairness } from "../fairness/open-fairness.js";
-import { createFollowService } from "../follow/follow-service.js";
-import type { Follower } from "../follow/follower.js";
-import { guardCopy } from "../follow/guard-copy.js";
-import type { Integrity } from "../integrity/open-integrity.js";
-import { createElectionService } from "../locks/election-service.js";
-import { createLockService } from "../locks/lock-service.js";
-import { gateCalls } from "../rpc/gate-calls.js";
-import { guardMethods } from "../rpc/guard-methods.js";
-import { intercept, type InterceptorDependencies } from "../rpc/interceptors.js";
+import type { Access } from "../authentication/access.ts";
+import type { Fairness } from "../fairness/open-fairness.ts";
+import { createFollowService } from "../follow/follow-service.ts";
+import type { Follower } from "../follow/follower.ts";
+import { guardCopy } from "../follow/guard-copy.ts";
+import type { Integrity } from "../integrity/open-integrity.ts";
+import { createElectionService } from "../locks/election-service.ts";
+import { createLockService } from "../locks/lock-service.ts";
+import { gateCalls } from "../rpc/gate-calls.ts";
+import { guardMethods } from "../rpc/guard-methods.ts";
+import { intercept, type InterceptorDependencies } from "../rpc/interceptors.ts";
 import {
   createAuthService,
   createClusterService,
   createKvService,
   createLeaseService,
   createMaintenanceService,
-} from "../rpc/services.js";
-import { SlowRequestLog } from "../rpc/slow-request-log.js";
-import type { KvApi, LeaseApi } from "../rpc/store-api.js";
-import { takeTurns } from "../rpc/take-turns.js";
-import { WatchBudget } from "../rpc/watch-budget.js";
-import { createWatchService } from "../rpc/watch-service.js";
-import type { Upkeep } from "../upkeep/open-upkeep.js";
-import type { AuthRequests } from "./auth-requests.js";
-import type { GuardedKeyAccess } from "./guarded-key-access.js";
-import type { MaintenanceRequests } from "./maintenance-requests.js";
-import type { BackgroundTasks } from "./open-background.js";
-import type { Consensus } from "./open-consensus.js";
-import type { Leases } from "./open-leases.js";
-import type { HeaderFactory } from "./response-headers.js";
-import type { MemberContext } from "./surroundings.js";
+} from "../rpc/services.ts";
+import { SlowRequestLog } from "../rpc/slow-request-log.ts";
+import type { KvApi, LeaseApi } from "../rpc/store-api.ts";
+import { takeTurns } from "../rpc/take-turns.ts";
+import { WatchBudget } from "../rpc/watch-budget.ts";
+import { createWatchService } from "../rpc/watch-service.ts";
+import type { Upkeep } from "../upkeep/open-upkeep.ts";
+import type { AuthRequests } from "./auth-requests.ts";
+import type { GuardedKeyAccess } from "./guarded-key-access.ts";
+import type { MaintenanceRequests } from "./maintenance-requests.ts";
+import type { BackgroundTasks } from "./open-background.ts";
+import type { Consensus } from "./open-consensus.ts";
+import type { Leases } from "./open-leases.ts";
+import type { HeaderFactory } from "./response-headers.ts";
+import type { MemberContext } from "./surroundings.ts";
 
 interface ServiceParts {
   readonly kv: KvApi;

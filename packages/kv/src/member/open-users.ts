@@ -1,21 +1,21 @@
 /** Connects the components for users and roles: login tokens, the identity of callers, and etcd's Auth service. */
 import type { Clock } from "@sagong/base";
-import type { AuthStore } from "../auth/auth-store.js";
-import { Authorization } from "../auth/authorization.js";
-import type { Access } from "../authentication/access.js";
-import { Authenticator } from "../authentication/authenticator.js";
-import type { JwtKeys } from "../authentication/jwt-keys.js";
-import { JwtTokenProvider } from "../authentication/jwt-token-provider.js";
-import { Passwords } from "../authentication/passwords.js";
-import { SimpleTokenProvider } from "../authentication/simple-token-provider.js";
-import type { TokenProvider } from "../authentication/token-provider.js";
-import { STORE_DEFAULTS, type StoreConfig } from "../config/store-config.js";
-import type { AppliedWaiters } from "../consensus/applied-waiters.js";
-import type { LinearizableReads } from "../consensus/linearizable-reads.js";
-import type { RequestProposer } from "../consensus/request-proposer.js";
-import type { ResponseHeader } from "../gen/rpc.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { AuthRequests } from "./auth-requests.js";
+import type { AuthStore } from "../auth/auth-store.ts";
+import { Authorization } from "../auth/authorization.ts";
+import type { Access } from "../authentication/access.ts";
+import { Authenticator } from "../authentication/authenticator.ts";
+import type { JwtKeys } from "../authentication/jwt-keys.ts";
+import { JwtTokenProvider } from "../authentication/jwt-token-provider.ts";
+import { Passwords } from "../authentication/passwords.ts";
+import { SimpleTokenProvider } from "../authentication/simple-token-provider.ts";
+import type { TokenProvider } from "../authentication/token-provider.ts";
+import { STORE_DEFAULTS, type StoreConfig } from "../config/store-config.ts";
+import type { AppliedWaiters } from "../consensus/applied-waiters.ts";
+import type { LinearizableReads } from "../consensus/linearizable-reads.ts";
+import type { RequestProposer } from "../consensus/request-proposer.ts";
+import type { ResponseHeader } from "../gen/rpc.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import { AuthRequests } from "./auth-requests.ts";
 
 interface UsersDependencies {
   readonly config: Pick<StoreConfig, "bcryptCost">;

@@ -5,17 +5,17 @@
 import type { Clock, Logger } from "@sagong/base";
 import { type PeerCheck, RpcTransport } from "@sagong/raft";
 import { type Channel, createChannel } from "@sagong/rpc";
-import { forceNewCluster } from "../backup/force-new-cluster.js";
-import { hasIdentity, identityOf } from "../cluster/data-dir.js";
+import { forceNewCluster } from "../backup/force-new-cluster.ts";
+import { hasIdentity, identityOf } from "../cluster/data-dir.ts";
 import {
   createJoiningMemberService,
   findExistingCluster,
-} from "../cluster/find-existing-cluster.js";
-import type { ClusterIdentity, MemberIdentity } from "../cluster/identity.js";
-import type { StoreConfig } from "../config/store-config.js";
-import type { MemberDisk } from "../disk/member-disk.js";
-import type { OpenTls } from "../tls/open-tls.js";
-import { listen } from "./listen-on-urls.js";
+} from "../cluster/find-existing-cluster.ts";
+import type { ClusterIdentity, MemberIdentity } from "../cluster/identity.ts";
+import type { StoreConfig } from "../config/store-config.ts";
+import type { MemberDisk } from "../disk/member-disk.ts";
+import type { OpenTls } from "../tls/open-tls.ts";
+import { listen } from "./listen-on-urls.ts";
 
 interface PeerTransportOptions {
   readonly config: StoreConfig;

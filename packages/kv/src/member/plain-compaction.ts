@@ -8,12 +8,12 @@
  * it like any other.
  */
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
-import type { Caller } from "../authentication/authenticator.js";
-import { StoreError } from "../errors/store-error.js";
-import { Compare, CompareResult, CompareTarget, PutRequest, TxnRequest } from "../gen/rpc.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { ClientProposer } from "./client-proposer.js";
+import type { Caller } from "../authentication/authenticator.ts";
+import { StoreError } from "../errors/store-error.ts";
+import { Compare, CompareResult, CompareTarget, PutRequest, TxnRequest } from "../gen/rpc.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import type { ClientProposer } from "./client-proposer.ts";
 
 /** Marks are padded to this length, so that byte order matches revision order. */
 const MARK_DIGITS = 16;

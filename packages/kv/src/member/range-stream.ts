@@ -7,18 +7,18 @@
  */
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { EncodedMessage, Writer } from "@sagong/rpc/message";
-import { PairWriter } from "../apply/pair-writer.js";
-import { isFiltered } from "../apply/range.js";
-import { RangeCursor, type ReadableState, TAG_KVS } from "../apply/range-cursor.js";
-import { validateRange } from "../apply/validate-request.js";
-import { StoreError } from "../errors/store-error.js";
-import { take } from "../fairness/large-answer.js";
-import type { Ticket } from "../fairness/ticket.js";
-import { type RangeRequest, RangeResponse, SortOrder, SortTarget } from "../gen/rpc.js";
-import type { KeyRange } from "../mvcc/key-range.js";
-import type { StepDriver } from "../state/step-driver.js";
-import { finishRange } from "./large-range.js";
-import type { HeaderFactory } from "./response-headers.js";
+import { PairWriter } from "../apply/pair-writer.ts";
+import { isFiltered } from "../apply/range.ts";
+import { RangeCursor, type ReadableState, TAG_KVS } from "../apply/range-cursor.ts";
+import { validateRange } from "../apply/validate-request.ts";
+import { StoreError } from "../errors/store-error.ts";
+import { take } from "../fairness/large-answer.ts";
+import type { Ticket } from "../fairness/ticket.ts";
+import { type RangeRequest, RangeResponse, SortOrder, SortTarget } from "../gen/rpc.ts";
+import type { KeyRange } from "../mvcc/key-range.ts";
+import type { StepDriver } from "../state/step-driver.ts";
+import { finishRange } from "./large-range.ts";
+import type { HeaderFactory } from "./response-headers.ts";
 
 interface RangeStreamParts extends ReadableState {
   readonly driver: StepDriver;

@@ -1,9 +1,9 @@
 /** Registers the metrics that are read from a member's parts. */
-import { registerStateMetrics } from "../http/state-metrics.js";
-import { registerReadings } from "../http/store-metrics.js";
-import type { Quota } from "../upkeep/space-quota.js";
-import type { Consensus } from "./open-consensus.js";
-import type { MemberContext } from "./surroundings.js";
+import { registerStateMetrics } from "../http/state-metrics.ts";
+import { registerReadings } from "../http/store-metrics.ts";
+import type { Quota } from "../upkeep/space-quota.ts";
+import type { Consensus } from "./open-consensus.ts";
+import type { MemberContext } from "./surroundings.ts";
 
 export function registerMetrics(
   { registry, raft, config, state, identity, clientUse }: MemberContext,

@@ -1,8 +1,8 @@
 /** Builds response headers, with the revision and term at the time of the response. */
 import type { RaftNode } from "@sagong/raft";
-import type { ApplyResponse, ApplyResult } from "../apply/applier.js";
-import type { ResponseHeader } from "../gen/rpc.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
+import type { ApplyResponse, ApplyResult } from "../apply/applier.ts";
+import type { ResponseHeader } from "../gen/rpc.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
 
 /** `revision` defaults to the store's current revision. */
 export type HeaderFactory = (revision?: number) => ResponseHeader;

@@ -5,18 +5,18 @@
 import type { Clock, DiskReserve, Logger, MetricsRegistry, Random } from "@sagong/base";
 import type { LogStorage, RaftNode, IdleFollowerLimits, Transport } from "@sagong/raft";
 import type { Channel } from "@sagong/rpc";
-import type { JwtKeys } from "../authentication/jwt-keys.js";
-import type { ClusterIdentity, MemberIdentity } from "../cluster/identity.js";
-import type { MemberHistory } from "../cluster/member-history.js";
-import type { StoreConfig } from "../config/store-config.js";
-import type { MemberDisk } from "../disk/member-disk.js";
-import type { EtcdSource } from "../follow/etcd-source.js";
-import type { StoreMetrics } from "../http/store-metrics.js";
-import type { ClientActivity } from "../rpc/client-activity.js";
-import type { JobThread } from "../mvcc/job-host.js";
-import type { StoreLimits } from "../mvcc/store-limits.js";
-import type { OpenState } from "../state/open-state.js";
-import type { StepDriver } from "../state/step-driver.js";
+import type { JwtKeys } from "../authentication/jwt-keys.ts";
+import type { ClusterIdentity, MemberIdentity } from "../cluster/identity.ts";
+import type { MemberHistory } from "../cluster/member-history.ts";
+import type { StoreConfig } from "../config/store-config.ts";
+import type { MemberDisk } from "../disk/member-disk.ts";
+import type { EtcdSource } from "../follow/etcd-source.ts";
+import type { StoreMetrics } from "../http/store-metrics.ts";
+import type { ClientActivity } from "../rpc/client-activity.ts";
+import type { JobThread } from "../mvcc/job-host.ts";
+import type { StoreLimits } from "../mvcc/store-limits.ts";
+import type { OpenState } from "../state/open-state.ts";
+import type { StepDriver } from "../state/step-driver.ts";
 
 export interface MemberDependencies {
   readonly identity: ClusterIdentity;

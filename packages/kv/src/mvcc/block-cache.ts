@@ -7,10 +7,10 @@
  * - `readAgain` has most of the space. A block enters it when ranges have had to read it twice, or
  *   have missed many of its versions.
  */
-import type { BlockEntry } from "./directory-page.js";
-import { type CachedItem, PageCache } from "./page-cache.js";
-import { compareRevisions, type Revision } from "./revision.js";
-import { type SingleVersion, VersionBlock, type VersionSource } from "./version-block.js";
+import type { BlockEntry } from "./directory-page.ts";
+import { type CachedItem, PageCache } from "./page-cache.ts";
+import { compareRevisions, type Revision } from "./revision.ts";
+import { type SingleVersion, VersionBlock, type VersionSource } from "./version-block.ts";
 
 export type BlockUse = "change" | "range";
 

@@ -12,17 +12,17 @@
  *    blocks can never find a put without its deletion.
  */
 import { assert } from "@sagong/base";
-import type { Backend } from "./backend.js";
-import { BlockCopier } from "./block-copier.js";
-import type { BlockDirectory } from "./block-directory.js";
-import { BLOCKS_CHECK_KEY } from "./blocks-check.js";
-import { deadListChecksum, encodeDeadList, mergeRevisions, type Revisions } from "./dead-list.js";
-import type { BlockEntry } from "./directory-page.js";
-import { blockKey, compareRevisions, KIND_DEAD, type Revision } from "./revision.js";
-import type { StorePhase } from "./store-phase.js";
-import { BLOCK_BYTES, SMALL_BYTES } from "./unfinished-block.js";
-import type { VersionBlock } from "./version-block.js";
-import { entryOf, type VersionLog } from "./version-log.js";
+import type { Backend } from "./backend.ts";
+import { BlockCopier } from "./block-copier.ts";
+import type { BlockDirectory } from "./block-directory.ts";
+import { BLOCKS_CHECK_KEY } from "./blocks-check.ts";
+import { deadListChecksum, encodeDeadList, mergeRevisions, type Revisions } from "./dead-list.ts";
+import type { BlockEntry } from "./directory-page.ts";
+import { blockKey, compareRevisions, KIND_DEAD, type Revision } from "./revision.ts";
+import type { StorePhase } from "./store-phase.ts";
+import { BLOCK_BYTES, SMALL_BYTES } from "./unfinished-block.ts";
+import type { VersionBlock } from "./version-block.ts";
+import { entryOf, type VersionLog } from "./version-log.ts";
 
 /** Number of small blocks that makes a sweep worthwhile. */
 const SMALL_BLOCKS_MIN = 64;

@@ -1,5 +1,5 @@
-import { type BlockArena, UnfinishedBlock } from "./unfinished-block.js";
-import type { VersionBlock, VersionSource } from "./version-block.js";
+import { type BlockArena, UnfinishedBlock } from "./unfinished-block.ts";
+import type { VersionBlock, VersionSource } from "./version-block.ts";
 
 /**
  * Creates blocks from encoded versions. A copier must finish within one event loop turn, because

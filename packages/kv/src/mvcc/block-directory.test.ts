@@ -1,12 +1,12 @@
 import { type Random, randomBelow, seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { MemoryBackend } from "../backend/memory-backend.js";
-import { randomLimits, TINY_LIMITS } from "../testing/tiny-limits.js";
-import { SPACE_DIRECTORY_PAGE, SPACE_DIRECTORY_SUMMARY } from "./backend.js";
-import { BlockDirectory } from "./block-directory.js";
-import type { BlockEntry } from "./directory-page.js";
-import { BEFORE_ALL, compareRevisions, keyInSpace, type Revision } from "./revision.js";
-import type { StoreLimits } from "./store-limits.js";
+import { MemoryBackend } from "../backend/memory-backend.ts";
+import { randomLimits, TINY_LIMITS } from "../testing/tiny-limits.ts";
+import { SPACE_DIRECTORY_PAGE, SPACE_DIRECTORY_SUMMARY } from "./backend.ts";
+import { BlockDirectory } from "./block-directory.ts";
+import type { BlockEntry } from "./directory-page.ts";
+import { BEFORE_ALL, compareRevisions, keyInSpace, type Revision } from "./revision.ts";
+import type { StoreLimits } from "./store-limits.ts";
 
 function entryAt(first: Revision, random: Random): BlockEntry {
   const number = (): number => randomBelow(random, 2 ** 32);

@@ -7,27 +7,27 @@
  * Y2 only the first page may be empty.
  */
 import { crc32c, EMPTY_BYTES } from "@sagong/base";
-import { DirectorySummary } from "../gen/store.js";
+import { DirectorySummary } from "../gen/store.ts";
 import {
   type Backend,
   type Pair,
   SPACE_DIRECTORY_PAGE,
   SPACE_DIRECTORY_SUMMARY,
   type WritePair,
-} from "./backend.js";
-import { decodeWithChecksum, sealValue } from "./checksummed-value.js";
-import { DamagedDatabaseError } from "./damaged-database-error.js";
-import { type BlockEntry, DirectoryPage, joinPages, pageOf, ROW_BYTES } from "./directory-page.js";
-import { DiskReads } from "./disk-reads.js";
-import { type CachedItem, PageCache } from "./page-cache.js";
+} from "./backend.ts";
+import { decodeWithChecksum, sealValue } from "./checksummed-value.ts";
+import { DamagedDatabaseError } from "./damaged-database-error.ts";
+import { type BlockEntry, DirectoryPage, joinPages, pageOf, ROW_BYTES } from "./directory-page.ts";
+import { DiskReads } from "./disk-reads.ts";
+import { type CachedItem, PageCache } from "./page-cache.ts";
 import {
   BEFORE_ALL,
   compareRevisions,
   keyInSpace,
   type Revision,
   revisionOfKey,
-} from "./revision.js";
-import type { StoreLimits } from "./store-limits.js";
+} from "./revision.ts";
+import type { StoreLimits } from "./store-limits.ts";
 
 interface Summary {
   readonly start: Revision;

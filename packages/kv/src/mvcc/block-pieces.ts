@@ -2,13 +2,13 @@
  * Reads blocks, their parts and their dead lists, and checks them against the directory. Damage is a
  * `DamagedDatabaseError`.
  */
-import type { Backend, FileSpan } from "./backend.js";
-import { DamagedDatabaseError } from "./damaged-database-error.js";
-import { deadListChecksum, decodeDeadList, type Revisions } from "./dead-list.js";
-import type { BlockEntry } from "./directory-page.js";
-import type { Piece } from "./disk-reads.js";
-import { blockKey, KIND_DEAD, type Revision } from "./revision.js";
-import { BlockTable, SingleVersion, tableBytes, VersionBlock } from "./version-block.js";
+import type { Backend, FileSpan } from "./backend.ts";
+import { DamagedDatabaseError } from "./damaged-database-error.ts";
+import { deadListChecksum, decodeDeadList, type Revisions } from "./dead-list.ts";
+import type { BlockEntry } from "./directory-page.ts";
+import type { Piece } from "./disk-reads.ts";
+import { blockKey, KIND_DEAD, type Revision } from "./revision.ts";
+import { BlockTable, SingleVersion, tableBytes, VersionBlock } from "./version-block.ts";
 
 /** Approximate memory of a version on a decoded dead list. */
 const DEAD_BYTES = 16;

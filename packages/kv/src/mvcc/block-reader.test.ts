@@ -1,13 +1,13 @@
 /** Counts what gets and lists read from the database. */
 import { encodeUtf8, randomBelow, seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { openRange } from "../apply/range-cursor.js";
-import { MemoryBackend } from "../backend/memory-backend.js";
-import { RangeRequest } from "../gen/rpc.js";
-import { type FileSpan, SPACE_BLOCK } from "./backend.js";
-import { MvccStore } from "./mvcc-store.js";
-import { blockKey } from "./revision.js";
-import { limitsForMemory, type StoreLimits } from "./store-limits.js";
+import { openRange } from "../apply/range-cursor.ts";
+import { MemoryBackend } from "../backend/memory-backend.ts";
+import { RangeRequest } from "../gen/rpc.ts";
+import { type FileSpan, SPACE_BLOCK } from "./backend.ts";
+import { MvccStore } from "./mvcc-store.ts";
+import { blockKey } from "./revision.ts";
+import { limitsForMemory, type StoreLimits } from "./store-limits.ts";
 
 const KEYS = 6_000;
 const VALUE_BYTES = 700;

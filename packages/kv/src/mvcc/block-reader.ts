@@ -9,18 +9,18 @@
  *
  * A dry run and the real work may choose differently, so a fetched piece of either kind comes first.
  */
-import type { Backend } from "./backend.js";
-import { BlockCache, type BlockUse } from "./block-cache.js";
-import type { BlockDirectory } from "./block-directory.js";
-import { BlockPiece, TablePiece, VersionPiece } from "./block-pieces.js";
-import { BlockWalk } from "./block-walk.js";
-import type { BlockEntry } from "./directory-page.js";
-import type { Piece } from "./disk-reads.js";
-import type { Revision } from "./revision.js";
-import type { StoreLimits } from "./store-limits.js";
-import { TableCache } from "./table-cache.js";
-import { SMALL_BYTES } from "./unfinished-block.js";
-import { BlockTable, tableBytes, type VersionBlock, type VersionSource } from "./version-block.js";
+import type { Backend } from "./backend.ts";
+import { BlockCache, type BlockUse } from "./block-cache.ts";
+import type { BlockDirectory } from "./block-directory.ts";
+import { BlockPiece, TablePiece, VersionPiece } from "./block-pieces.ts";
+import { BlockWalk } from "./block-walk.ts";
+import type { BlockEntry } from "./directory-page.ts";
+import type { Piece } from "./disk-reads.ts";
+import type { Revision } from "./revision.ts";
+import type { StoreLimits } from "./store-limits.ts";
+import { TableCache } from "./table-cache.ts";
+import { SMALL_BYTES } from "./unfinished-block.ts";
+import { BlockTable, tableBytes, type VersionBlock, type VersionSource } from "./version-block.ts";
 
 export class BlockReader {
   readonly cache: BlockCache;

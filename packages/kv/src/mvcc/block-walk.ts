@@ -1,6 +1,6 @@
-import { manyVersionsOf } from "./block-cache.js";
-import type { BlockEntry } from "./directory-page.js";
-import type { Revision } from "./revision.js";
+import { manyVersionsOf } from "./block-cache.ts";
+import type { BlockEntry } from "./directory-page.ts";
+import type { Revision } from "./revision.ts";
 
 /** Notices reads that follow the order of revisions, upwards or downwards. */
 export class BlockWalk {

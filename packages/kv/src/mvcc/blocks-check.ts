@@ -10,9 +10,9 @@
  * It is a sum and not XOR, because CRCs are linear: the XOR of the checksums of four similar
  * versions, which differ only in counters, may well be zero.
  */
-import { SPACE_META } from "./backend.js";
-import { decodeWithChecksum, sealValue } from "./checksummed-value.js";
-import { setU32, readU32 } from "./version-block.js";
+import { SPACE_META } from "./backend.ts";
+import { decodeWithChecksum, sealValue } from "./checksummed-value.ts";
+import { setU32, readU32 } from "./version-block.ts";
 
 /** The key of the check value. Older databases do not have it. */
 export const BLOCKS_CHECK_KEY: Uint8Array = Uint8Array.of(SPACE_META, 0x62);

@@ -1,6 +1,6 @@
-import { EventType, KeyValue } from "../gen/kv.js";
-import type { Event } from "../gen/kv.js";
-import type { VersionLocation } from "./version-log.js";
+import { EventType, KeyValue } from "../gen/kv.ts";
+import type { Event } from "../gen/kv.ts";
+import type { VersionLocation } from "./version-log.ts";
 
 /** A change as watchers receive it. */
 export interface Change {

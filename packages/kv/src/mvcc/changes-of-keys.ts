@@ -1,9 +1,9 @@
-import { type Change, changeType, StoredChange } from "./change.js";
-import { isSingleKey, type KeyRange } from "./key-range.js";
-import type { IndexEntry } from "./keys/index-entry.js";
-import type { KeyIndex } from "./keys/key-index.js";
-import { AFTER_ALL, compareRevisions, endOf } from "./revision.js";
-import type { VersionLog } from "./version-log.js";
+import { type Change, changeType, StoredChange } from "./change.ts";
+import { isSingleKey, type KeyRange } from "./key-range.ts";
+import type { IndexEntry } from "./keys/index-entry.ts";
+import type { KeyIndex } from "./keys/key-index.ts";
+import { AFTER_ALL, compareRevisions, endOf } from "./revision.ts";
+import type { VersionLog } from "./version-log.ts";
 
 /** The next change of a key, and its later ones. */
 interface KeyChanges {

@@ -1,7 +1,7 @@
-import type { Revisions } from "./dead-list.js";
-import type { Revision } from "./revision.js";
-import { BYTES_PER_KEY, type Steps } from "./steps.js";
-import { VersionBlock } from "./version-block.js";
+import type { Revisions } from "./dead-list.ts";
+import type { Revision } from "./revision.ts";
+import { BYTES_PER_KEY, type Steps } from "./steps.ts";
+import { VersionBlock } from "./version-block.ts";
 
 export interface BlockToCheck {
   readonly first: Revision;

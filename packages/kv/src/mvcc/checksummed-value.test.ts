@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { AppliedMark, LeaseRecord } from "../gen/store.js";
-import { decodeWithChecksum, sealValue } from "./checksummed-value.js";
+import { AppliedMark, LeaseRecord } from "../gen/store.ts";
+import { decodeWithChecksum, sealValue } from "./checksummed-value.ts";
 
 const KEY = Uint8Array.of(1, 2, 3);
 

@@ -11,8 +11,8 @@
  */
 import { crc32c } from "@sagong/base";
 import { MessageDecodeError } from "@sagong/rpc/message";
-import { DamagedDatabaseError } from "./damaged-database-error.js";
-import { setU32, readU32 } from "./version-block.js";
+import { DamagedDatabaseError } from "./damaged-database-error.ts";
+import { setU32, readU32 } from "./version-block.ts";
 
 /** Differs in at least three bits from the first byte of any value without a seal. */
 const SEAL = 0x73;

@@ -1,8 +1,8 @@
 import { randomBelow, seededRandom } from "@sagong/base";
 import { describe, expect, it, vi } from "vitest";
-import { StateFixture } from "../testing/state-fixture.js";
-import { randomLimits } from "../testing/tiny-limits.js";
-import { BEFORE_ALL } from "./revision.js";
+import { StateFixture } from "../testing/state-fixture.ts";
+import { randomLimits } from "../testing/tiny-limits.ts";
+import { BEFORE_ALL } from "./revision.ts";
 
 const keyOf = (i: number): string => `key ${String(i).padStart(6, "0")}`;
 

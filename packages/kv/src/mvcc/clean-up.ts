@@ -9,15 +9,15 @@
  * each of them (etcd issues 18089 and 19179). If a key did not change in that revision, the
  * compaction also keeps the put that is current there.
  */
-import type { Backend } from "./backend.js";
-import { toBinaryString } from "./binary-string.js";
-import { BlockCleaner } from "./block-cleaner.js";
-import type { BlockEntry } from "./directory-page.js";
-import { compareRevisions, endOf, type Revision } from "./revision.js";
-import type { StorePhase } from "./store-phase.js";
-import type { StoredData } from "./stored-data.js";
-import type { VersionBlock } from "./version-block.js";
-import { VersionHead } from "./version-bytes.js";
+import type { Backend } from "./backend.ts";
+import { toBinaryString } from "./binary-string.ts";
+import { BlockCleaner } from "./block-cleaner.ts";
+import type { BlockEntry } from "./directory-page.ts";
+import { compareRevisions, endOf, type Revision } from "./revision.ts";
+import type { StorePhase } from "./store-phase.ts";
+import type { StoredData } from "./stored-data.ts";
+import type { VersionBlock } from "./version-block.ts";
+import { VersionHead } from "./version-bytes.ts";
 
 interface Walk {
   /** The revision of the compaction. */

@@ -8,9 +8,9 @@
  *     main - first main (4) | sub (4) | …, in order | CRC-32C (4), begun with the key's
  */
 import { crc32c } from "@sagong/base";
-import { DamagedDatabaseError } from "./damaged-database-error.js";
-import { blockKey, KIND_DEAD, type Revision } from "./revision.js";
-import { setU32, readU32 } from "./version-block.js";
+import { DamagedDatabaseError } from "./damaged-database-error.ts";
+import { blockKey, KIND_DEAD, type Revision } from "./revision.ts";
+import { setU32, readU32 } from "./version-block.ts";
 
 const ENTRY_BYTES = 8;
 const CHECKSUM_BYTES = 4;

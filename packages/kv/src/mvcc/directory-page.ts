@@ -5,7 +5,7 @@
  *
  * `main` is a floating-point number. The others have 4 bytes. All are little-endian.
  */
-import type { Revision } from "./revision.js";
+import type { Revision } from "./revision.ts";
 
 export interface BlockEntry {
   readonly first: Revision;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { DiskReads, type Piece } from "./disk-reads.js";
-import { STORE_LIMITS } from "./store-limits.js";
+import { DiskReads, type Piece } from "./disk-reads.ts";
+import { STORE_LIMITS } from "./store-limits.ts";
 
 function open(backend: { deviceReads?: number } = {}) {
   const disk = { nowMs: 0, readMs: 0.01, fetched: [] as string[] };

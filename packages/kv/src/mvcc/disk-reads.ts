@@ -10,12 +10,12 @@
  *    snapshot can make a fetch fail, but cannot make it return outdated data.
  */
 import type { Clock } from "@sagong/base";
-import type { Backend } from "./backend.js";
-import { DiskSpeed } from "./disk-speed.js";
-import { FetchQueue } from "./fetch-queue.js";
-import { type CachedItem, PageCache } from "./page-cache.js";
-import type { Steps, Wait } from "./steps.js";
-import { STORE_LIMITS, type StoreLimits } from "./store-limits.js";
+import type { Backend } from "./backend.ts";
+import { DiskSpeed } from "./disk-speed.ts";
+import { FetchQueue } from "./fetch-queue.ts";
+import { type CachedItem, PageCache } from "./page-cache.ts";
+import type { Steps, Wait } from "./steps.ts";
+import { STORE_LIMITS, type StoreLimits } from "./store-limits.ts";
 
 /** A page, a block or a dead list. */
 export interface Piece<Content = unknown> {

@@ -6,8 +6,8 @@
  *
  * A probation blocks on purpose, so there is none while the fetches are known to reach the device.
  */
-import type { Backend } from "./backend.js";
-import type { StoreLimits } from "./store-limits.js";
+import type { Backend } from "./backend.ts";
+import type { StoreLimits } from "./store-limits.ts";
 
 /** A read from the kernel's cache takes less than this. */
 const FAST_MS = 0.06;

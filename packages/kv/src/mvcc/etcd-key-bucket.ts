@@ -1,6 +1,6 @@
 /** The format of a version in etcd's bucket `key`. It is used in snapshot files and for the hash of HashKV. */
-import type { RetainedVersion } from "./kept-versions.js";
-import type { Revision } from "./revision.js";
+import type { RetainedVersion } from "./kept-versions.ts";
+import type { Revision } from "./revision.ts";
 
 const REVISION_BYTES = 17;
 const SEPARATOR = 0x5f; // "_"

@@ -1,18 +1,18 @@
 /** Hashes a store's history up to a revision, in steps. Throws `StoreError` if a compaction overtakes it. */
-import { StoreError } from "../errors/store-error.js";
-import { toBinaryString } from "./binary-string.js";
-import { type HashedStore, hashStoredBlocks } from "./hash-stored-blocks.js";
-import type { JobThread } from "./job-host.js";
+import { StoreError } from "../errors/store-error.ts";
+import { toBinaryString } from "./binary-string.ts";
+import { type HashedStore, hashStoredBlocks } from "./hash-stored-blocks.ts";
+import type { JobThread } from "./job-host.ts";
 import {
   isRetained,
   type RetainedRange,
   type RetainedVersion,
   visitRetainedVersions,
-} from "./kept-versions.js";
-import { contains, type KeyRange } from "./key-range.js";
-import { BEFORE_ALL, endOf } from "./revision.js";
-import type { Steps, Wait } from "./steps.js";
-import { EtcdHash, StateHash } from "./version-hash.js";
+} from "./kept-versions.ts";
+import { contains, type KeyRange } from "./key-range.ts";
+import { BEFORE_ALL, endOf } from "./revision.ts";
+import type { Steps, Wait } from "./steps.ts";
+import { EtcdHash, StateHash } from "./version-hash.ts";
 
 interface Store extends HashedStore {
   readonly compactRevision: number;

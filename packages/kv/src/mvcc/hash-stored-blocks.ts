@@ -2,21 +2,21 @@
  * Computes the `StateHash` of the stored blocks on other threads. This thread only asks the index which
  * versions a compaction has kept.
  */
-import type { BlockEntry } from "./directory-page.js";
-import { type JobThread, runWithoutFiles } from "./job-host.js";
+import type { BlockEntry } from "./directory-page.ts";
+import { type JobThread, runWithoutFiles } from "./job-host.ts";
 import {
   readAheadRetained,
   type RetainedRange,
   type RetainedVersion,
   STEP_BYTES,
-} from "./kept-versions.js";
-import type { KeyIndex } from "./keys/key-index.js";
-import { BEFORE_ALL, compareRevisions, type Revision } from "./revision.js";
-import type { Steps, Wait } from "./steps.js";
-import type { VersionBlock } from "./version-block.js";
-import { VersionHead } from "./version-bytes.js";
-import type { HashJob, StateHash } from "./version-hash.js";
-import type { VersionLog } from "./version-log.js";
+} from "./kept-versions.ts";
+import type { KeyIndex } from "./keys/key-index.ts";
+import { BEFORE_ALL, compareRevisions, type Revision } from "./revision.ts";
+import type { Steps, Wait } from "./steps.ts";
+import type { VersionBlock } from "./version-block.ts";
+import { VersionHead } from "./version-bytes.ts";
+import type { HashJob, StateHash } from "./version-hash.ts";
+import type { VersionLog } from "./version-log.ts";
 
 interface HashOptions {
   readonly hash: StateHash;

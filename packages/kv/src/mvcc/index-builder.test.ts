@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
-import { MemoryBackend } from "../backend/memory-backend.js";
-import { KeyValue } from "../gen/kv.js";
-import { DeleteRangeRequest, PutRequest, type RequestOp, TxnRequest } from "../gen/rpc.js";
-import { Lessor } from "../lease/lessor.js";
-import { StateFixture, text } from "../testing/state-fixture.js";
-import { TINY_LIMITS } from "../testing/tiny-limits.js";
-import { INDEX_RECORD_KEY, type Pair, SPACE_BLOCK, SPACE_REVISION } from "./backend.js";
-import { IndexBuilder, PREPARED_SPACES } from "./index-builder.js";
-import { StoreLoader } from "./open-store.js";
-import { revisionKey } from "./revision.js";
-import { keysOfLease } from "../testing/keys-of-lease.js";
-import { runAll } from "./steps.js";
+import { MemoryBackend } from "../backend/memory-backend.ts";
+import { KeyValue } from "../gen/kv.ts";
+import { DeleteRangeRequest, PutRequest, type RequestOp, TxnRequest } from "../gen/rpc.ts";
+import { Lessor } from "../lease/lessor.ts";
+import { StateFixture, text } from "../testing/state-fixture.ts";
+import { TINY_LIMITS } from "../testing/tiny-limits.ts";
+import { INDEX_RECORD_KEY, type Pair, SPACE_BLOCK, SPACE_REVISION } from "./backend.ts";
+import { IndexBuilder, PREPARED_SPACES } from "./index-builder.ts";
+import { StoreLoader } from "./open-store.ts";
+import { revisionKey } from "./revision.ts";
+import { keysOfLease } from "../testing/keys-of-lease.ts";
+import { runAll } from "./steps.ts";
 
 const EVERYTHING = { start: "", end: undefined };
 

@@ -6,7 +6,7 @@
  * start simply begins again. The blocks do not change, and an earlier release can still open them.
  */
 import { MessageDecodeError } from "@sagong/rpc/message";
-import type { AppliedMark } from "../gen/store.js";
+import type { AppliedMark } from "../gen/store.ts";
 import {
   type Backend,
   INDEX_RECORD_KEY,
@@ -16,14 +16,14 @@ import {
   SPACE_DIRECTORY_SUMMARY,
   SPACE_INDEX_FILE,
   SPACE_REVISION,
-} from "./backend.js";
-import { toBinaryString } from "./binary-string.js";
-import { BlockCopier } from "./block-copier.js";
-import { BLOCKS_CHECK_KEY, BlockChecksumTotal } from "./blocks-check.js";
-import { DamagedDatabaseError } from "./damaged-database-error.js";
-import { deadListChecksum, decodeDeadList } from "./dead-list.js";
-import type { BlockEntry } from "./directory-page.js";
-import { EMPTY_REVISION } from "./open-store.js";
+} from "./backend.ts";
+import { toBinaryString } from "./binary-string.ts";
+import { BlockCopier } from "./block-copier.ts";
+import { BLOCKS_CHECK_KEY, BlockChecksumTotal } from "./blocks-check.ts";
+import { DamagedDatabaseError } from "./damaged-database-error.ts";
+import { deadListChecksum, decodeDeadList } from "./dead-list.ts";
+import type { BlockEntry } from "./directory-page.ts";
+import { EMPTY_REVISION } from "./open-store.ts";
 import {
   BLOCK_KEY_BYTES,
   blockKey,
@@ -31,13 +31,13 @@ import {
   KIND_DEAD,
   type Revision,
   revisionOfKey,
-} from "./revision.js";
-import type { StoreLimits } from "./store-limits.js";
-import { StoredData } from "./stored-data.js";
-import { SMALL_BYTES } from "./unfinished-block.js";
-import { SingleVersion, VersionBlock } from "./version-block.js";
-import { VersionHead } from "./version-bytes.js";
-import { entryOf } from "./version-log.js";
+} from "./revision.ts";
+import type { StoreLimits } from "./store-limits.ts";
+import { StoredData } from "./stored-data.ts";
+import { SMALL_BYTES } from "./unfinished-block.ts";
+import { SingleVersion, VersionBlock } from "./version-block.ts";
+import { VersionHead } from "./version-bytes.ts";
+import { entryOf } from "./version-log.ts";
 
 /** The key spaces that `prepare` needs, in the order in which it needs them. */
 export const PREPARED_SPACES: readonly number[] = [

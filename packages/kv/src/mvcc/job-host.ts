@@ -1,8 +1,8 @@
 /** Runs jobs for another thread. The worker and the simulator both use it. */
 import { assert, EMPTY_BYTES } from "@sagong/base";
-import { DamagedDatabaseError } from "./damaged-database-error.js";
-import { type Job, type JobResult, type JobSteps, startJob } from "./job.js";
-import type { RunSpan } from "./keys/run-scan.js";
+import { DamagedDatabaseError } from "./damaged-database-error.ts";
+import { type Job, type JobResult, type JobSteps, startJob } from "./job.ts";
+import type { RunSpan } from "./keys/run-scan.ts";
 
 /** A thread with a `JobHost`. */
 export interface JobThread {

@@ -5,13 +5,13 @@
  * J1 the same job always yields the same steps. So it can begin again on another thread.
  */
 import { unreachable } from "@sagong/base";
-import type { IndexRun } from "../gen/store.js";
-import { type BlockToCheck, checkBlocks } from "./check-blocks.js";
-import { type MergeJob, mergeRuns } from "./keys/run-merge.js";
-import { checkRun, type RunSpan } from "./keys/run-scan.js";
-import type { Steps } from "./steps.js";
-import type { StoreLimits } from "./store-limits.js";
-import { hashBlocks, type HashJob } from "./version-hash.js";
+import type { IndexRun } from "../gen/store.ts";
+import { type BlockToCheck, checkBlocks } from "./check-blocks.ts";
+import { type MergeJob, mergeRuns } from "./keys/run-merge.ts";
+import { checkRun, type RunSpan } from "./keys/run-scan.ts";
+import type { Steps } from "./steps.ts";
+import type { StoreLimits } from "./store-limits.ts";
+import { hashBlocks, type HashJob } from "./version-hash.ts";
 
 export type Job =
   | MergeJob

@@ -2,13 +2,13 @@
  * Visits every version that can still be read, in the order of revisions. Used for hashes and
  * backups. It works in steps, so that the event loop can do other work in between.
  */
-import type { KeyIndex } from "./keys/key-index.js";
-import { toBinaryString } from "./binary-string.js";
-import { BEFORE_ALL, compareRevisions, endOf, type Revision } from "./revision.js";
-import { END_OF_TURN, type Steps, type Wait } from "./steps.js";
-import { VersionHead } from "./version-bytes.js";
-import type { VersionSource } from "./version-block.js";
-import type { VersionLog } from "./version-log.js";
+import type { KeyIndex } from "./keys/key-index.ts";
+import { toBinaryString } from "./binary-string.ts";
+import { BEFORE_ALL, compareRevisions, endOf, type Revision } from "./revision.ts";
+import { END_OF_TURN, type Steps, type Wait } from "./steps.ts";
+import { VersionHead } from "./version-bytes.ts";
+import type { VersionSource } from "./version-block.ts";
+import type { VersionLog } from "./version-log.ts";
 
 export interface RetainedVersion {
   readonly revision: Revision;

@@ -1,9 +1,9 @@
 import { decodeUtf8 } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { range } from "../apply/range.js";
-import { rangeRequest, StateFixture, text } from "../testing/state-fixture.js";
-import type { MvccStore } from "./mvcc-store.js";
+import { range } from "../apply/range.ts";
+import { rangeRequest, StateFixture, text } from "../testing/state-fixture.ts";
+import type { MvccStore } from "./mvcc-store.ts";
 
 const ALL = { rangeEnd: text("\0") };
 

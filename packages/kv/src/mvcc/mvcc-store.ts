@@ -14,31 +14,31 @@
  *    names its revision.
  */
 import { type Clock, EMPTY_BYTES } from "@sagong/base";
-import { StoreError } from "../errors/store-error.js";
-import { EventType, KeyValue } from "../gen/kv.js";
-import type { Backend } from "./backend.js";
-import { toBinaryString } from "./binary-string.js";
-import { type Change, changeType, StoredChange } from "./change.js";
-import { changesOfKeys } from "./changes-of-keys.js";
-import { CleanUp } from "./clean-up.js";
-import { DiskReads } from "./disk-reads.js";
-import { hashAsEtcd, type HashResult, hashState } from "./hash-store.js";
-import type { JobThread } from "./job-host.js";
-import { contains, isSingleKey, type KeyRange, keyRange } from "./key-range.js";
-import type { IndexEntry } from "./keys/index-entry.js";
-import type { KeyIndex } from "./keys/key-index.js";
-import { OperationCounts } from "./operation-counts.js";
-import { endOf, type Revision } from "./revision.js";
-import type { Offload } from "./running-job.js";
-import { scrub } from "./scrub.js";
-import type { Steps, Wait } from "./steps.js";
-import { STORE_LIMITS, type StoreLimits } from "./store-limits.js";
-import { StorePhase } from "./store-phase.js";
-import { StoredData } from "./stored-data.js";
-import { trimView } from "./trim-view.js";
-import { type Version, VersionHead } from "./version-bytes.js";
-import type { VersionLocation, VersionLog } from "./version-log.js";
-import type { LeaseIndex } from "./keys/lease-index.js";
+import { StoreError } from "../errors/store-error.ts";
+import { EventType, KeyValue } from "../gen/kv.ts";
+import type { Backend } from "./backend.ts";
+import { toBinaryString } from "./binary-string.ts";
+import { type Change, changeType, StoredChange } from "./change.ts";
+import { changesOfKeys } from "./changes-of-keys.ts";
+import { CleanUp } from "./clean-up.ts";
+import { DiskReads } from "./disk-reads.ts";
+import { hashAsEtcd, type HashResult, hashState } from "./hash-store.ts";
+import type { JobThread } from "./job-host.ts";
+import { contains, isSingleKey, type KeyRange, keyRange } from "./key-range.ts";
+import type { IndexEntry } from "./keys/index-entry.ts";
+import type { KeyIndex } from "./keys/key-index.ts";
+import { OperationCounts } from "./operation-counts.ts";
+import { endOf, type Revision } from "./revision.ts";
+import type { Offload } from "./running-job.ts";
+import { scrub } from "./scrub.ts";
+import type { Steps, Wait } from "./steps.ts";
+import { STORE_LIMITS, type StoreLimits } from "./store-limits.ts";
+import { StorePhase } from "./store-phase.ts";
+import { StoredData } from "./stored-data.ts";
+import { trimView } from "./trim-view.ts";
+import { type Version, VersionHead } from "./version-bytes.ts";
+import type { VersionLocation, VersionLog } from "./version-log.ts";
+import type { LeaseIndex } from "./keys/lease-index.ts";
 
 interface MvccState {
   readonly revision: number;

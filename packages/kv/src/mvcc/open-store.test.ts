@@ -1,18 +1,18 @@
 import { assertDefined, decodeUtf8, fromHex } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { range } from "../apply/range.js";
-import { AppliedMark } from "../gen/store.js";
-import { Lessor } from "../lease/lessor.js";
-import { rangeRequest, StateFixture, text } from "../testing/state-fixture.js";
-import { APPLIED_MARK_KEY, SPACE_BLOCK, SPACE_LEASE, SPACE_REVISION } from "./backend.js";
-import { DiskReads } from "./disk-reads.js";
-import type { MvccStore } from "./mvcc-store.js";
-import { StoreLoader } from "./open-store.js";
-import { blockKey, revisionOfKey } from "./revision.js";
-import { scrub } from "./scrub.js";
-import { STORE_LIMITS } from "./store-limits.js";
-import { keysOfLease } from "../testing/keys-of-lease.js";
+import { range } from "../apply/range.ts";
+import { AppliedMark } from "../gen/store.ts";
+import { Lessor } from "../lease/lessor.ts";
+import { rangeRequest, StateFixture, text } from "../testing/state-fixture.ts";
+import { APPLIED_MARK_KEY, SPACE_BLOCK, SPACE_LEASE, SPACE_REVISION } from "./backend.ts";
+import { DiskReads } from "./disk-reads.ts";
+import type { MvccStore } from "./mvcc-store.ts";
+import { StoreLoader } from "./open-store.ts";
+import { blockKey, revisionOfKey } from "./revision.ts";
+import { scrub } from "./scrub.ts";
+import { STORE_LIMITS } from "./store-limits.ts";
+import { keysOfLease } from "../testing/keys-of-lease.ts";
 
 type Pairs = readonly (readonly [Uint8Array, Uint8Array])[];
 

@@ -7,8 +7,8 @@
  * their directory match what was written.
  */
 import { toHex } from "@sagong/base";
-import { AppliedMark, IndexRecord, LeaseRecord } from "../gen/store.js";
-import type { Lessor } from "../lease/lessor.js";
+import { AppliedMark, IndexRecord, LeaseRecord } from "../gen/store.ts";
+import type { Lessor } from "../lease/lessor.ts";
 import {
   APPLIED_MARK_KEY,
   type Backend,
@@ -17,17 +17,17 @@ import {
   SPACE_DIRECTORY_SUMMARY,
   SPACE_LEASE,
   SPACE_META,
-} from "./backend.js";
-import { toBinaryString } from "./binary-string.js";
-import { BLOCKS_CHECK_KEY, decodeChecksumTotal } from "./blocks-check.js";
-import { decodeWithChecksum } from "./checksummed-value.js";
-import { DamagedDatabaseError } from "./damaged-database-error.js";
-import type { DiskReads } from "./disk-reads.js";
-import type { Steps, Wait } from "./steps.js";
-import type { StoreLimits } from "./store-limits.js";
-import { INDEX_FORMAT, StoredData } from "./stored-data.js";
-import type { VersionBlock } from "./version-block.js";
-import { VersionHead } from "./version-bytes.js";
+} from "./backend.ts";
+import { toBinaryString } from "./binary-string.ts";
+import { BLOCKS_CHECK_KEY, decodeChecksumTotal } from "./blocks-check.ts";
+import { decodeWithChecksum } from "./checksummed-value.ts";
+import { DamagedDatabaseError } from "./damaged-database-error.ts";
+import type { DiskReads } from "./disk-reads.ts";
+import type { Steps, Wait } from "./steps.ts";
+import type { StoreLimits } from "./store-limits.ts";
+import { INDEX_FORMAT, StoredData } from "./stored-data.ts";
+import type { VersionBlock } from "./version-block.ts";
+import { VersionHead } from "./version-bytes.ts";
 
 export { DamagedDatabaseError };
 

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type CachedItem, PageCache } from "./page-cache.js";
+import { type CachedItem, PageCache } from "./page-cache.ts";
 
 const item = (cachedBytes: number): CachedItem => ({ cachedBytes, isUsed: false });
 const KEYS = [0, 1, 2, 3, 4, 5, 6, 7];

@@ -1,4 +1,4 @@
-import type { DiskReads } from "./disk-reads.js";
+import type { DiskReads } from "./disk-reads.ts";
 
 /** Reads ahead for work that a background loop drives in synchronous steps. */
 export class ReadGate {

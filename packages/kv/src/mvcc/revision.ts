@@ -3,7 +3,7 @@
  * 1 is the empty store. `sub` counts the changes within a transaction. Keys of the backend contain
  * a revision after the byte of their key space, so they are sorted by revision.
  */
-import { SPACE_BLOCK, SPACE_REVISION } from "./backend.js";
+import { SPACE_BLOCK, SPACE_REVISION } from "./backend.ts";
 
 export interface Revision {
   readonly main: number;

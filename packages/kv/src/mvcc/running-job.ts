@@ -8,11 +8,11 @@
  * Only `step` changes files or throws. So the owner cancels a job by not calling it again.
  */
 import { EMPTY_BYTES, unreachable } from "@sagong/base";
-import type { IndexFiles } from "./backend.js";
-import { DamagedDatabaseError } from "./damaged-database-error.js";
-import type { JobReply, JobThread } from "./job-host.js";
-import { type Job, type JobResult, type JobSteps, startJob } from "./job.js";
-import { BYTES_PER_KEY } from "./steps.js";
+import type { IndexFiles } from "./backend.ts";
+import { DamagedDatabaseError } from "./damaged-database-error.ts";
+import type { JobReply, JobThread } from "./job-host.ts";
+import { type Job, type JobResult, type JobSteps, startJob } from "./job.ts";
+import { BYTES_PER_KEY } from "./steps.ts";
 
 /** Another thread for jobs. `wake` is called when a job that has waited for it can go on. */
 export interface Offload {

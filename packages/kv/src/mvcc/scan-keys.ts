@@ -1,10 +1,10 @@
 /** Walks over many keys in steps, for apply and for long reads. A slow disk is read on other threads. */
-import { isSingleKey, type KeyRange } from "./key-range.js";
-import type { IndexEntry } from "./keys/index-entry.js";
-import type { MvccStore } from "./mvcc-store.js";
-import { endOf } from "./revision.js";
-import { BYTES_PER_KEY, type Steps, type Wait } from "./steps.js";
-import { LEASE_PREFIX_BYTES, rangeOfLease } from "./keys/lease-index.js";
+import { isSingleKey, type KeyRange } from "./key-range.ts";
+import type { IndexEntry } from "./keys/index-entry.ts";
+import type { MvccStore } from "./mvcc-store.ts";
+import { endOf } from "./revision.ts";
+import { BYTES_PER_KEY, type Steps, type Wait } from "./steps.ts";
+import { LEASE_PREFIX_BYTES, rangeOfLease } from "./keys/lease-index.ts";
 
 interface Scan extends KeyRange {
   readonly revision: number;

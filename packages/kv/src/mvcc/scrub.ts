@@ -1,12 +1,12 @@
 /** Verifies all blocks up to a revision, and then all runs. The data may change between two steps. */
-import { type BlockToCheck, checkBlocks } from "./check-blocks.js";
-import type { BlockEntry } from "./directory-page.js";
-import { type JobThread, runWithoutFiles } from "./job-host.js";
-import { BEFORE_ALL, type Revision } from "./revision.js";
-import { RunningJob } from "./running-job.js";
-import { END_OF_TURN, runAll, type Steps, type Wait } from "./steps.js";
-import type { StoredData } from "./stored-data.js";
-import type { VersionLog } from "./version-log.js";
+import { type BlockToCheck, checkBlocks } from "./check-blocks.ts";
+import type { BlockEntry } from "./directory-page.ts";
+import { type JobThread, runWithoutFiles } from "./job-host.ts";
+import { BEFORE_ALL, type Revision } from "./revision.ts";
+import { RunningJob } from "./running-job.ts";
+import { END_OF_TURN, runAll, type Steps, type Wait } from "./steps.ts";
+import type { StoredData } from "./stored-data.ts";
+import type { VersionLog } from "./version-log.ts";
 
 interface ScrubOptions {
   readonly lastRevision: number;

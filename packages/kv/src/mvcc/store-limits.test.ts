@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { limitsForMemory, STORE_LIMITS } from "./store-limits.js";
+import { limitsForMemory, STORE_LIMITS } from "./store-limits.ts";
 
 const MIB = 1024 * 1024;
 

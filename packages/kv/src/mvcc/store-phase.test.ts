@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
-import { END_OF_TURN, type Steps } from "./steps.js";
-import { StorePhase } from "./store-phase.js";
+import { END_OF_TURN, type Steps } from "./steps.ts";
+import { StorePhase } from "./store-phase.ts";
 
 const ERROR = new Error("broken");
 

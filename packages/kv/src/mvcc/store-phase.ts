@@ -8,9 +8,9 @@
  * P2 nothing is read while a snapshot replaces the database, or after that has failed.
  */
 import { AssertionError } from "@sagong/base";
-import type { Backend } from "./backend.js";
-import type { Steps, Wait } from "./steps.js";
-import type { WorkBudget } from "./work-budget.js";
+import type { Backend } from "./backend.ts";
+import type { Steps, Wait } from "./steps.ts";
+import type { WorkBudget } from "./work-budget.ts";
 
 type Phase =
   | { readonly kind: "idle" }

@@ -7,23 +7,23 @@
  * O3 the derived data can always be built again from the blocks (index-builder.ts).
  * O4 the record names no run with uncommitted changes.
  */
-import { IndexRecord } from "../gen/store.js";
+import { IndexRecord } from "../gen/store.ts";
 import {
   type Backend,
   type DeferredWriter,
   INDEX_RECORD_KEY,
   type IndexFiles,
   type WritePair,
-} from "./backend.js";
-import { sealValue } from "./checksummed-value.js";
-import type { DiskReads } from "./disk-reads.js";
-import { KeyIndex } from "./keys/key-index.js";
-import type { Run } from "./keys/run.js";
-import type { Offload } from "./running-job.js";
-import type { StoreLimits } from "./store-limits.js";
-import { VersionLog } from "./version-log.js";
-import { LeaseIndex } from "./keys/lease-index.js";
-import type { IndexEntry } from "./keys/index-entry.js";
+} from "./backend.ts";
+import { sealValue } from "./checksummed-value.ts";
+import type { DiskReads } from "./disk-reads.ts";
+import { KeyIndex } from "./keys/key-index.ts";
+import type { Run } from "./keys/run.ts";
+import type { Offload } from "./running-job.ts";
+import type { StoreLimits } from "./store-limits.ts";
+import { VersionLog } from "./version-log.ts";
+import { LeaseIndex } from "./keys/lease-index.ts";
+import type { IndexEntry } from "./keys/index-entry.ts";
 
 export const INDEX_FORMAT = 1;
 

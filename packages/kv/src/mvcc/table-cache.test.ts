@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { TableCache } from "./table-cache.js";
+import { TableCache } from "./table-cache.ts";
 
 const MIB = 1024 * 1024;
 

@@ -5,7 +5,7 @@
  * take longer than filling it.
  */
 import { assert, crc32c, uninitializedBytes } from "@sagong/base";
-import type { Revision } from "./revision.js";
+import type { Revision } from "./revision.ts";
 import {
   ENTRY_BYTES,
   setU32,
@@ -13,8 +13,8 @@ import {
   trailerChecksum,
   VersionBlock,
   type VersionSource,
-} from "./version-block.js";
-import { type Version, versionBytesMax, writeVersion } from "./version-bytes.js";
+} from "./version-block.ts";
+import { type Version, versionBytesMax, writeVersion } from "./version-bytes.ts";
 
 /**
  * A block is finished when its versions reach this size. The block is small enough to rewrite

@@ -15,8 +15,8 @@
  *    been copied to another block.
  */
 import { crc32c } from "@sagong/base";
-import { DamagedDatabaseError } from "./damaged-database-error.js";
-import { blockKey, type Revision } from "./revision.js";
+import { DamagedDatabaseError } from "./damaged-database-error.ts";
+import { blockKey, type Revision } from "./revision.ts";
 
 /** Gives access to versions in memory. */
 export interface VersionSource {

@@ -4,7 +4,7 @@
  * can be sent to clients as they are stored.
  */
 import { MessageDecodeError, Reader } from "@sagong/rpc/message";
-import { writeBinaryString } from "./binary-string.js";
+import { writeBinaryString } from "./binary-string.ts";
 
 /** A version to write. `key` has one character per byte, as in the index. */
 export interface Version {

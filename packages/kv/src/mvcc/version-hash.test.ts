@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { DeleteRangeRequest, PutRequest, type RequestOp, TxnRequest } from "../gen/rpc.js";
-import { StateFixture, text } from "../testing/state-fixture.js";
+import { DeleteRangeRequest, PutRequest, type RequestOp, TxnRequest } from "../gen/rpc.ts";
+import { StateFixture, text } from "../testing/state-fixture.ts";
 
 const putOp = (key: string, value: string): RequestOp => ({
   request: {

@@ -8,13 +8,13 @@
  *   history has the same hash.
  */
 import { crc32c, encodeUtf8 } from "@sagong/base";
-import { encodeBucketEntry } from "./etcd-key-bucket.js";
-import type { RetainedRange, RetainedVersion } from "./kept-versions.js";
-import { toBinaryString } from "./binary-string.js";
-import type { KeyIndex } from "./keys/key-index.js";
-import { compareRevisions, endOf, type Revision, revisionKey } from "./revision.js";
-import { BYTES_PER_KEY, type Steps } from "./steps.js";
-import { VersionBlock } from "./version-block.js";
+import { encodeBucketEntry } from "./etcd-key-bucket.ts";
+import type { RetainedRange, RetainedVersion } from "./kept-versions.ts";
+import { toBinaryString } from "./binary-string.ts";
+import type { KeyIndex } from "./keys/key-index.ts";
+import { compareRevisions, endOf, type Revision, revisionKey } from "./revision.ts";
+import { BYTES_PER_KEY, type Steps } from "./steps.ts";
+import { VersionBlock } from "./version-block.ts";
 
 interface VersionHash {
   add(version: RetainedVersion): void;

@@ -1,16 +1,16 @@
 import { assertDefined } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { MemoryBackend } from "../backend/memory-backend.js";
-import { KeyValue } from "../gen/kv.js";
-import { SPACE_BLOCK } from "./backend.js";
-import { BlockCleaner } from "./block-cleaner.js";
-import type { BlockEntry } from "./directory-page.js";
-import { BEFORE_ALL, type Revision } from "./revision.js";
-import { STORE_LIMITS } from "./store-limits.js";
-import { StorePhase } from "./store-phase.js";
-import { VersionBlock } from "./version-block.js";
-import { type Version, VersionHead, writeVersion } from "./version-bytes.js";
-import { VersionLog } from "./version-log.js";
+import { MemoryBackend } from "../backend/memory-backend.ts";
+import { KeyValue } from "../gen/kv.ts";
+import { SPACE_BLOCK } from "./backend.ts";
+import { BlockCleaner } from "./block-cleaner.ts";
+import type { BlockEntry } from "./directory-page.ts";
+import { BEFORE_ALL, type Revision } from "./revision.ts";
+import { STORE_LIMITS } from "./store-limits.ts";
+import { StorePhase } from "./store-phase.ts";
+import { VersionBlock } from "./version-block.ts";
+import { type Version, VersionHead, writeVersion } from "./version-bytes.ts";
+import { VersionLog } from "./version-log.ts";
 
 const version = (main: number, valueBytes = 10, key = `key ${main}`): Version => ({
   key,

@@ -8,21 +8,21 @@
  * V1 exactly the committed versions are handed over. A block that contains more is split.
  * V2 the directory lists exactly the blocks that were handed over. Later blocks are pending.
  */
-import type { Backend, DeferredWriter, WritePair } from "./backend.js";
-import type { BlockUse } from "./block-cache.js";
-import { BlockCopier } from "./block-copier.js";
-import { BlockDirectory } from "./block-directory.js";
-import { BlockPiece, deadListPiece, missingValueError } from "./block-pieces.js";
-import { BlockReader } from "./block-reader.js";
-import { BLOCKS_CHECK_KEY, BlockChecksumTotal } from "./blocks-check.js";
-import type { Revisions } from "./dead-list.js";
-import type { BlockEntry } from "./directory-page.js";
-import type { DiskReads } from "./disk-reads.js";
-import { blockKey, compareRevisions, type Revision } from "./revision.js";
-import { STORE_LIMITS, type StoreLimits } from "./store-limits.js";
-import { BlockArena, openBlockFor, SMALL_BYTES, UnfinishedBlock } from "./unfinished-block.js";
-import type { VersionBlock, VersionSource } from "./version-block.js";
-import { type Version, versionBytesMax } from "./version-bytes.js";
+import type { Backend, DeferredWriter, WritePair } from "./backend.ts";
+import type { BlockUse } from "./block-cache.ts";
+import { BlockCopier } from "./block-copier.ts";
+import { BlockDirectory } from "./block-directory.ts";
+import { BlockPiece, deadListPiece, missingValueError } from "./block-pieces.ts";
+import { BlockReader } from "./block-reader.ts";
+import { BLOCKS_CHECK_KEY, BlockChecksumTotal } from "./blocks-check.ts";
+import type { Revisions } from "./dead-list.ts";
+import type { BlockEntry } from "./directory-page.ts";
+import type { DiskReads } from "./disk-reads.ts";
+import { blockKey, compareRevisions, type Revision } from "./revision.ts";
+import { STORE_LIMITS, type StoreLimits } from "./store-limits.ts";
+import { BlockArena, openBlockFor, SMALL_BYTES, UnfinishedBlock } from "./unfinished-block.ts";
+import type { VersionBlock, VersionSource } from "./version-block.ts";
+import { type Version, versionBytesMax } from "./version-bytes.ts";
 
 /** The position of a version. Its bytes can be read from `source` without another lookup. */
 export interface VersionLocation {

@@ -1,6 +1,6 @@
 import type { Clock } from "@sagong/base";
-import type { MvccStore } from "./mvcc-store.js";
-import { BYTES_PER_KEY, type Steps } from "./steps.js";
+import type { MvccStore } from "./mvcc-store.ts";
+import { BYTES_PER_KEY, type Steps } from "./steps.ts";
 
 interface BudgetOptions {
   readonly clock: Pick<Clock, "monotonicMs">;

@@ -1,7 +1,7 @@
 import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { ClientActivity } from "./client-activity.js";
-import type { WatchSession } from "./watch-session.js";
+import { ClientActivity } from "./client-activity.ts";
+import type { WatchSession } from "./watch-session.ts";
 
 it("a member is idle one second after the last call, unless a watch stream is open", () => {
   const clock = new VirtualClock();

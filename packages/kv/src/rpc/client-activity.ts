@@ -4,7 +4,7 @@
  * behind.
  */
 import type { Clock } from "@sagong/base";
-import type { WatchSession } from "./watch-session.js";
+import type { WatchSession } from "./watch-session.ts";
 
 /** Time for which a member counts as active after a call, in milliseconds. */
 const EXPECTED_MS = 1_000;

@@ -1,14 +1,14 @@
 import { implement, type ServerCall } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import { StoreError } from "../errors/store-error.js";
+import { StoreError } from "../errors/store-error.ts";
 import {
   KvService,
   RangeRequest,
   RangeResponse,
   type WatchRequest,
   WatchService,
-} from "../gen/rpc.js";
-import { gateCalls } from "./gate-calls.js";
+} from "../gen/rpc.ts";
+import { gateCalls } from "./gate-calls.ts";
 
 function setup() {
   const state = { isOpen: false, served: 0 };

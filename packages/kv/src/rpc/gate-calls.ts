@@ -1,6 +1,6 @@
 /** Makes calls wait at a gate before they reach their handlers. */
 import type { ServerCall, ServiceImplementation } from "@sagong/rpc";
-import { toRpcError } from "./status-codes.js";
+import { toRpcError } from "./status-codes.ts";
 
 export interface Gate {
   readonly isOpen: boolean;

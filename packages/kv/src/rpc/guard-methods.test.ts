@@ -1,12 +1,12 @@
 import { implement, type ServerCall, type ServiceDescriptor } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import { Authorization } from "../auth/authorization.js";
-import { Authenticator } from "../authentication/authenticator.js";
-import { StoreError } from "../errors/store-error.js";
-import { KvService, MaintenanceService, RangeRequest } from "../gen/rpc.js";
-import { SERVICES } from "../testing/routes.js";
-import { StateFixture } from "../testing/state-fixture.js";
-import { guardMethods, type MethodGuard } from "./guard-methods.js";
+import { Authorization } from "../auth/authorization.ts";
+import { Authenticator } from "../authentication/authenticator.ts";
+import { StoreError } from "../errors/store-error.ts";
+import { KvService, MaintenanceService, RangeRequest } from "../gen/rpc.ts";
+import { SERVICES } from "../testing/routes.ts";
+import { StateFixture } from "../testing/state-fixture.ts";
+import { guardMethods, type MethodGuard } from "./guard-methods.ts";
 
 const { auth, store } = new StateFixture();
 const authenticator = new Authenticator(auth, {

@@ -6,12 +6,12 @@
  * that has just started answers from its own state only when it has caught up.
  */
 import type { ServerCall, ServiceImplementation } from "@sagong/rpc";
-import type { MethodAccess, RequiredAccess } from "../auth/method-access.js";
-import type { Access } from "../authentication/access.js";
-import type { StartupGate } from "../consensus/startup-gate.js";
-import { StoreError } from "../errors/store-error.js";
-import { KvService, type RangeRequest } from "../gen/rpc.js";
-import { METHODS } from "./methods.js";
+import type { MethodAccess, RequiredAccess } from "../auth/method-access.ts";
+import type { Access } from "../authentication/access.ts";
+import type { StartupGate } from "../consensus/startup-gate.ts";
+import { StoreError } from "../errors/store-error.ts";
+import { KvService, type RangeRequest } from "../gen/rpc.ts";
+import { METHODS } from "./methods.ts";
 
 export interface MethodGuard {
   readonly access: Access;

@@ -8,17 +8,17 @@ import {
   StatusCode,
 } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import { BackendError } from "../backend/backend-error.js";
+import { BackendError } from "../backend/backend-error.ts";
 import {
   ClusterService,
   type LeaseKeepAliveResponse,
   LeaseService,
   WatchService,
-} from "../gen/rpc.js";
+} from "../gen/rpc.ts";
 import { MetricsRegistry } from "@sagong/base";
-import { StoreError } from "../errors/store-error.js";
-import { DamagedDatabaseError } from "../mvcc/damaged-database-error.js";
-import { intercept } from "./interceptors.js";
+import { StoreError } from "../errors/store-error.ts";
+import { DamagedDatabaseError } from "../mvcc/damaged-database-error.ts";
+import { intercept } from "./interceptors.ts";
 
 function setup(options: { hasLeader?: boolean; fail?: Error } = {}) {
   const metrics = new MetricsRegistry();

@@ -12,17 +12,17 @@ import {
   type ServiceImplementation,
   StatusCode,
 } from "@sagong/rpc";
-import { BackendError } from "../backend/backend-error.js";
+import { BackendError } from "../backend/backend-error.ts";
 import type { Counter, Histogram, MetricsRegistry } from "@sagong/base";
-import type { ClientActivity } from "./client-activity.js";
-import { StoreError } from "../errors/store-error.js";
-import { Lane } from "../fairness/client.js";
-import type { Clients } from "../fairness/clients.js";
-import { DamagedDatabaseError } from "../mvcc/damaged-database-error.js";
-import type { SlowRequestLog } from "./slow-request-log.js";
-import { toRpcError } from "./status-codes.js";
-import type { LeaderAvailability } from "./store-api.js";
-import type { WatchBudget } from "./watch-budget.js";
+import type { ClientActivity } from "./client-activity.ts";
+import { StoreError } from "../errors/store-error.ts";
+import { Lane } from "../fairness/client.ts";
+import type { Clients } from "../fairness/clients.ts";
+import { DamagedDatabaseError } from "../mvcc/damaged-database-error.ts";
+import type { SlowRequestLog } from "./slow-request-log.ts";
+import { toRpcError } from "./status-codes.ts";
+import type { LeaderAvailability } from "./store-api.ts";
+import type { WatchBudget } from "./watch-budget.ts";
 
 export interface InterceptorDependencies {
   readonly leader: LeaderAvailability;

@@ -1,8 +1,8 @@
 import { delay } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { describe, expect, it } from "vitest";
-import type { LeaseKeepAliveRequest, LeaseKeepAliveResponse } from "../gen/rpc.js";
-import { type Renew, streamRenewals } from "./lease-renewals.js";
+import type { LeaseKeepAliveRequest, LeaseKeepAliveResponse } from "../gen/rpc.ts";
+import { type Renew, streamRenewals } from "./lease-renewals.ts";
 
 const answer = (id: bigint): LeaseKeepAliveResponse => ({ header: undefined, id, ttl: 5 });
 const idsTo = (count: number): bigint[] => Array.from({ length: count }, (_, i) => BigInt(i));

@@ -4,7 +4,7 @@
  * several answers together.
  */
 import { Outbox } from "@sagong/rpc";
-import type { LeaseKeepAliveRequest, LeaseKeepAliveResponse } from "../gen/rpc.js";
+import type { LeaseKeepAliveRequest, LeaseKeepAliveResponse } from "../gen/rpc.ts";
 
 /** Renews one lease. Throws or rejects if the renewal is refused. */
 export type Renew = (

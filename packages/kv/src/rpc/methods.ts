@@ -4,11 +4,11 @@
  * rules. A method that writes to the log uses the rules of its request type.
  */
 import type { ServiceDescriptor } from "@sagong/rpc";
-import { REQUEST_TYPES } from "../apply/request-types.js";
-import { isSerializableTxn } from "../apply/txn.js";
-import type { MethodAccess, RequiredAccess, SpecialMember } from "../auth/method-access.js";
-import { ElectionService } from "../gen/election.js";
-import { LockService } from "../gen/lock.js";
+import { REQUEST_TYPES } from "../apply/request-types.ts";
+import { isSerializableTxn } from "../apply/txn.ts";
+import type { MethodAccess, RequiredAccess, SpecialMember } from "../auth/method-access.ts";
+import { ElectionService } from "../gen/election.ts";
+import { LockService } from "../gen/lock.ts";
 import {
   AuthService,
   ClusterService,
@@ -17,8 +17,8 @@ import {
   MaintenanceService,
   type RangeRequest,
   WatchService,
-} from "../gen/rpc.js";
-import { FollowService } from "../gen/follow.js";
+} from "../gen/rpc.ts";
+import { FollowService } from "../gen/follow.ts";
 
 const { put, deleteRange, txn, compact, leaseGrant, leaseRevoke } = REQUEST_TYPES;
 const { alarm, downgrade, auth } = REQUEST_TYPES;

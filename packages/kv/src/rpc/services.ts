@@ -9,9 +9,9 @@ import {
   KvService,
   LeaseService,
   MaintenanceService,
-} from "../gen/rpc.js";
-import { streamRenewals } from "./lease-renewals.js";
-import type { AuthApi, ClusterApi, KvApi, LeaseApi, MaintenanceApi } from "./store-api.js";
+} from "../gen/rpc.ts";
+import { streamRenewals } from "./lease-renewals.ts";
+import type { AuthApi, ClusterApi, KvApi, LeaseApi, MaintenanceApi } from "./store-api.ts";
 
 /** Creates the gRPC service etcdserverpb.KV. */
 export function createKvService(kv: KvApi): ServiceImplementation {

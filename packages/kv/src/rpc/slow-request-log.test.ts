@@ -1,7 +1,7 @@
 import { encodeUtf8, silentLogger, VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { PutRequest } from "../gen/rpc.js";
-import { SlowRequestLog } from "./slow-request-log.js";
+import { PutRequest } from "../gen/rpc.ts";
+import { SlowRequestLog } from "./slow-request-log.ts";
 
 function setup() {
   const clock = new VirtualClock();

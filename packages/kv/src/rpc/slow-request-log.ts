@@ -3,7 +3,7 @@
  * token: it is built only from the fields that `describeRequest` names.
  */
 import type { Clock, Logger } from "@sagong/base";
-import type { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } from "../gen/rpc.js";
+import type { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } from "../gen/rpc.ts";
 
 interface SlowRequestLogOptions {
   readonly message: string;

@@ -1,7 +1,7 @@
 /** Maps errors to gRPC statuses. Clients compare the texts, so they are passed on unchanged. */
 import { errorText } from "@sagong/base";
 import { MessageDecodeError, RpcError, StatusCode } from "@sagong/rpc";
-import { StoreError } from "../errors/store-error.js";
+import { StoreError } from "../errors/store-error.ts";
 
 /** Returns the error for the client. Unexpected errors become Unknown, as in etcd. */
 export function toRpcError(error: unknown): RpcError {

@@ -4,9 +4,9 @@
  * and counts calls. All decisions are made behind this interface. Refusals are `StoreError`s.
  */
 import type { EncodedMessage } from "@sagong/rpc";
-import type { EmptyResponse } from "../apply/request-types.js";
-import type { AuthChange } from "../auth/auth-store.js";
-import type { Caller } from "../authentication/authenticator.js";
+import type { EmptyResponse } from "../apply/request-types.ts";
+import type { AuthChange } from "../auth/auth-store.ts";
+import type { Caller } from "../authentication/authenticator.ts";
 import type {
   AlarmRequest,
   AlarmResponse,
@@ -56,7 +56,7 @@ import type {
   StatusResponse,
   TxnRequest,
   TxnResponse,
-} from "../gen/rpc.js";
+} from "../gen/rpc.ts";
 
 /** An `EncodedMessage` consists of stored bytes. It is used for answers that can hold many pairs. */
 export type RangeAnswer = RangeResponse | EncodedMessage;

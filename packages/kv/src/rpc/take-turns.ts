@@ -1,7 +1,7 @@
 /** Makes the unary calls of a service wait for their client's turn, and counts them as its load. */
 import type { ServerCall, ServiceImplementation } from "@sagong/rpc";
-import { Lane } from "../fairness/client.js";
-import type { Fairness } from "../fairness/open-fairness.js";
+import { Lane } from "../fairness/client.ts";
+import type { Fairness } from "../fairness/open-fairness.ts";
 
 export function takeTurns(
   { descriptor, handlers }: ServiceImplementation,

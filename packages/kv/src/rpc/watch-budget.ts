@@ -1,6 +1,6 @@
 /** The memory that a member gives to watches and streams, and to the responses that wait for their clients. */
 import { RpcError, type ServerCall, StatusCode } from "@sagong/rpc";
-import type { KeyRange } from "../mvcc/key-range.js";
+import type { KeyRange } from "../mvcc/key-range.ts";
 
 /** Heap bytes per watch, excluding its keys. Rounded up. */
 const WATCH_BYTES = 1_024;

@@ -1,11 +1,11 @@
 import { encodeUtf8 } from "@sagong/base";
 import type { EncodedMessage } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import { EventType, KeyValue } from "../gen/kv.js";
-import { WatchResponse } from "../gen/rpc.js";
-import type { Change } from "../mvcc/change.js";
-import { EventBlock } from "../watch/event-block.js";
-import { watchIdField, WatchResponses } from "./watch-response.js";
+import { EventType, KeyValue } from "../gen/kv.ts";
+import { WatchResponse } from "../gen/rpc.ts";
+import type { Change } from "../mvcc/change.ts";
+import { EventBlock } from "../watch/event-block.ts";
+import { watchIdField, WatchResponses } from "./watch-response.ts";
 
 const header = (revision: number) => ({
   clusterId: 0xfedcba9876543210n,

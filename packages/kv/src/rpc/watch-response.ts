@@ -3,8 +3,8 @@
  * that receive the same events share the encoded bytes.
  */
 import { EncodedMessage } from "@sagong/rpc";
-import { type ResponseHeader, WatchResponse } from "../gen/rpc.js";
-import type { EventBlock } from "../watch/event-block.js";
+import { type ResponseHeader, WatchResponse } from "../gen/rpc.ts";
+import type { EventBlock } from "../watch/event-block.ts";
 
 /** Field 7 of WatchResponse, `fragment`, with the value true. */
 const IS_FRAGMENT: Uint8Array = Uint8Array.of(7 << 3, 1);

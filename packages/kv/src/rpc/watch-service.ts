@@ -3,22 +3,22 @@
  * session is closed when the stream ends for any reason (client, deadline, missing leader, server).
  */
 import { implement, type Outbox, type ServerCall, type ServiceImplementation } from "@sagong/rpc";
-import type { GuardedKeys } from "../apply/guarded-keys.js";
-import type { Access } from "../authentication/access.js";
-import type { StartupGate } from "../consensus/startup-gate.js";
-import { StoreError } from "../errors/store-error.js";
-import { Lane } from "../fairness/client.js";
-import type { Fairness } from "../fairness/open-fairness.js";
+import type { GuardedKeys } from "../apply/guarded-keys.ts";
+import type { Access } from "../authentication/access.ts";
+import type { StartupGate } from "../consensus/startup-gate.ts";
+import { StoreError } from "../errors/store-error.ts";
+import { Lane } from "../fairness/client.ts";
+import type { Fairness } from "../fairness/open-fairness.ts";
 import {
   type WatchCreateRequest,
   type WatchRequest,
   type WatchResponse,
   WatchService,
-} from "../gen/rpc.js";
-import { statusText } from "./status-codes.js";
-import type { WatchBudget } from "./watch-budget.js";
-import { WatchResponses } from "./watch-response.js";
-import { WatchSession, type WatchSessionDependencies } from "./watch-session.js";
+} from "../gen/rpc.ts";
+import { statusText } from "./status-codes.ts";
+import type { WatchBudget } from "./watch-budget.ts";
+import { WatchResponses } from "./watch-response.ts";
+import { WatchSession, type WatchSessionDependencies } from "./watch-session.ts";
 
 interface WatchServiceDependencies extends Omit<
   WatchSessionDependencies,

@@ -1,13 +1,13 @@
 import { encodeUtf8, seededRandom, VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { MemoryBackend } from "../backend/memory-backend.js";
+import { MemoryBackend } from "../backend/memory-backend.ts";
 import { EncodedMessage } from "@sagong/rpc";
-import { FilterType, WatchCreateRequest, WatchResponse } from "../gen/rpc.js";
-import { MvccStore } from "../mvcc/mvcc-store.js";
-import { WatchableStore } from "../watch/watchable-store.js";
-import { WatchBudget } from "./watch-budget.js";
-import { WatchResponses } from "./watch-response.js";
-import { WatchSession } from "./watch-session.js";
+import { FilterType, WatchCreateRequest, WatchResponse } from "../gen/rpc.ts";
+import { MvccStore } from "../mvcc/mvcc-store.ts";
+import { WatchableStore } from "../watch/watchable-store.ts";
+import { WatchBudget } from "./watch-budget.ts";
+import { WatchResponses } from "./watch-response.ts";
+import { WatchSession } from "./watch-session.ts";
 
 function setup(options: { fragmentBytes?: number } = {}) {
   const store = new MvccStore(new MemoryBackend());

@@ -16,23 +16,23 @@
 import type { Clock, Counter, Random, Timer } from "@sagong/base";
 import { compareBytes, randomBelow } from "@sagong/base";
 import { type EncodedMessage, Outbox } from "@sagong/rpc";
-import type { GuardedKeys } from "../apply/guarded-keys.js";
-import { StoreError } from "../errors/store-error.js";
+import type { GuardedKeys } from "../apply/guarded-keys.ts";
+import { StoreError } from "../errors/store-error.ts";
 import {
   FilterType,
   type ResponseHeader,
   type WatchCreateRequest,
   type WatchRequest,
   WatchResponse,
-} from "../gen/rpc.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import { type KeyRange, keyRange } from "../mvcc/key-range.js";
-import type { EventBlock } from "../watch/event-block.js";
-import type { WatchableStore } from "../watch/watchable-store.js";
-import { Watcher, type WatcherOptions, type WatchSink } from "../watch/watcher.js";
-import { statusText } from "./status-codes.js";
-import type { WatchBudget } from "./watch-budget.js";
-import { watchIdField, type WatchResponses } from "./watch-response.js";
+} from "../gen/rpc.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import { type KeyRange, keyRange } from "../mvcc/key-range.ts";
+import type { EventBlock } from "../watch/event-block.ts";
+import type { WatchableStore } from "../watch/watchable-store.ts";
+import { Watcher, type WatcherOptions, type WatchSink } from "../watch/watcher.ts";
+import { statusText } from "./status-codes.ts";
+import type { WatchBudget } from "./watch-budget.ts";
+import { watchIdField, type WatchResponses } from "./watch-response.ts";
 
 export interface WatchSessionDependencies {
   readonly watchable: WatchableStore;

@@ -1,9 +1,9 @@
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { END_OF_TURN } from "../mvcc/steps.js";
-import { StateFixture } from "../testing/state-fixture.js";
-import { BackgroundLoop } from "./background-loop.js";
-import { StepDriver } from "./step-driver.js";
+import { END_OF_TURN } from "../mvcc/steps.ts";
+import { StateFixture } from "../testing/state-fixture.ts";
+import { BackgroundLoop } from "./background-loop.ts";
+import { StepDriver } from "./step-driver.ts";
 
 function setup(outcomes: readonly ("more" | "later" | "idle" | Error)[]) {
   const clock = new VirtualClock();

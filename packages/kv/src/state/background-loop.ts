@@ -1,7 +1,7 @@
 /** Starts background work on the driver whenever there may be some. At most one run is active. */
 import type { Clock } from "@sagong/base";
-import { END_OF_TURN, type Steps, type Wait } from "../mvcc/steps.js";
-import type { StepDriver } from "./step-driver.js";
+import { END_OF_TURN, type Steps, type Wait } from "../mvcc/steps.ts";
+import type { StepDriver } from "./step-driver.ts";
 
 export interface LoopParts {
   readonly driver: StepDriver;

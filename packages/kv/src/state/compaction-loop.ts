@@ -4,11 +4,11 @@
  * #11421.)
  */
 import type { Logger } from "@sagong/base";
-import type { StateMedium } from "../backend/state-medium.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { ReadGate } from "../mvcc/read-gate.js";
-import type { Steps, Wait } from "../mvcc/steps.js";
-import { BackgroundLoop, type LoopParts, type Pause } from "./background-loop.js";
+import type { StateMedium } from "../backend/state-medium.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import { ReadGate } from "../mvcc/read-gate.ts";
+import type { Steps, Wait } from "../mvcc/steps.ts";
+import { BackgroundLoop, type LoopParts, type Pause } from "./background-loop.ts";
 
 interface CompactionLoopOptions extends LoopParts {
   readonly store: MvccStore;

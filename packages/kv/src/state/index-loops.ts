@@ -1,9 +1,9 @@
 /** The background work on stored data that no request waits for: merges of the index, and verification. */
 import type { Logger } from "@sagong/base";
-import type { StateMedium } from "../backend/state-medium.js";
-import type { JobThread } from "../mvcc/job-host.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { BackgroundLoop, type LoopParts } from "./background-loop.js";
+import type { StateMedium } from "../backend/state-medium.ts";
+import type { JobThread } from "../mvcc/job-host.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import { BackgroundLoop, type LoopParts } from "./background-loop.ts";
 
 interface IndexLoopOptions extends LoopParts {
   readonly store: MvccStore;

@@ -4,14 +4,14 @@ import { decodeUtf8, encodeUtf8, toHex, VirtualClock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { encodeProposals, type Entry, SnapshotRefusedError } from "@sagong/raft";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { Applier } from "../apply/applier.js";
-import { range } from "../apply/range.js";
-import { SPACE_AUTH } from "../mvcc/backend.js";
-import { AuthStore } from "../auth/auth-store.js";
-import { LevelBackend } from "../backend/level-backend.js";
-import { levelDatabases } from "../backend/level-databases.js";
-import type { Pair } from "../backend/state-medium.js";
-import { Membership } from "../cluster/membership.js";
+import { Applier } from "../apply/applier.ts";
+import { range } from "../apply/range.ts";
+import { SPACE_AUTH } from "../mvcc/backend.ts";
+import { AuthStore } from "../auth/auth-store.ts";
+import { LevelBackend } from "../backend/level-backend.ts";
+import { levelDatabases } from "../backend/level-databases.ts";
+import type { Pair } from "../backend/state-medium.ts";
+import { Membership } from "../cluster/membership.ts";
 import {
   AuthUserAddRequest,
   CompactionRequest,
@@ -21,17 +21,17 @@ import {
   Compare,
   CompareResult,
   TxnRequest,
-} from "../gen/rpc.js";
-import { InternalRequest, LeaseRevocation, RequestBatch } from "../gen/store.js";
-import { Lessor } from "../lease/lessor.js";
-import { MvccStore } from "../mvcc/mvcc-store.js";
-import { runAll } from "../mvcc/steps.js";
-import { TINY_LIMITS } from "../testing/tiny-limits.js";
-import { rangeRequest } from "../testing/state-fixture.js";
-import { WatchableStore } from "../watch/watchable-store.js";
-import { Watcher, type WatcherOptions, type WatchSink } from "../watch/watcher.js";
-import { KvStateMachine } from "./kv-state-machine.js";
-import { keysOfLease } from "../testing/keys-of-lease.js";
+} from "../gen/rpc.ts";
+import { InternalRequest, LeaseRevocation, RequestBatch } from "../gen/store.ts";
+import { Lessor } from "../lease/lessor.ts";
+import { MvccStore } from "../mvcc/mvcc-store.ts";
+import { runAll } from "../mvcc/steps.ts";
+import { TINY_LIMITS } from "../testing/tiny-limits.ts";
+import { rangeRequest } from "../testing/state-fixture.ts";
+import { WatchableStore } from "../watch/watchable-store.ts";
+import { Watcher, type WatcherOptions, type WatchSink } from "../watch/watcher.ts";
+import { KvStateMachine } from "./kv-state-machine.ts";
+import { keysOfLease } from "../testing/keys-of-lease.ts";
 
 const IDENTITY = { clusterId: 1n, memberId: 1n, members: [] };
 let dir: string;

@@ -24,28 +24,28 @@ import {
   type StateMachine,
   type StateMachineSnapshot,
 } from "@sagong/raft";
-import type { Applier, ApplyResult } from "../apply/applier.js";
-import { lookUpRequest } from "../apply/look-ups.js";
-import type { AuthStore } from "../auth/auth-store.js";
-import type { StateMedium } from "../backend/state-medium.js";
-import type { Membership } from "../cluster/membership.js";
+import type { Applier, ApplyResult } from "../apply/applier.ts";
+import { lookUpRequest } from "../apply/look-ups.ts";
+import type { AuthStore } from "../auth/auth-store.ts";
+import type { StateMedium } from "../backend/state-medium.ts";
+import type { Membership } from "../cluster/membership.ts";
 import {
   AppliedMark,
   type InternalRequest,
   type MemberChange,
   RequestBatch,
-} from "../gen/store.js";
-import { Lessor } from "../lease/lessor.js";
-import { APPLIED_MARK_KEY } from "../mvcc/backend.js";
-import { BLOCKS_CHECK_KEY } from "../mvcc/blocks-check.js";
-import type { JobThread } from "../mvcc/job-host.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { readMark } from "../mvcc/open-store.js";
-import { sealValue } from "../mvcc/checksummed-value.js";
-import { isSteps, type Steps, type Wait } from "../mvcc/steps.js";
-import { WorkBudget } from "../mvcc/work-budget.js";
-import type { WatchableStore } from "../watch/watchable-store.js";
-import { type LoadedState, loadState } from "./load-state.js";
+} from "../gen/store.ts";
+import { Lessor } from "../lease/lessor.ts";
+import { APPLIED_MARK_KEY } from "../mvcc/backend.ts";
+import { BLOCKS_CHECK_KEY } from "../mvcc/blocks-check.ts";
+import type { JobThread } from "../mvcc/job-host.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import { readMark } from "../mvcc/open-store.ts";
+import { sealValue } from "../mvcc/checksummed-value.ts";
+import { isSteps, type Steps, type Wait } from "../mvcc/steps.ts";
+import { WorkBudget } from "../mvcc/work-budget.ts";
+import type { WatchableStore } from "../watch/watchable-store.ts";
+import { type LoadedState, loadState } from "./load-state.ts";
 
 export interface KvStateMachineParts {
   readonly medium: StateMedium;

@@ -3,26 +3,26 @@
  * and can be read. Otherwise it is built again, which also verifies every version.
  */
 import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
-import type { AuthStore } from "../auth/auth-store.js";
-import { isCorruptionError } from "../backend/open-folder.js";
-import type { KeyBounds, StateMedium } from "../backend/state-medium.js";
-import type { Membership } from "../cluster/membership.js";
-import type { AppliedMark } from "../gen/store.js";
-import type { Lessor } from "../lease/lessor.js";
-import { SPACE_BLOCK } from "../mvcc/backend.js";
-import { DiskReads } from "../mvcc/disk-reads.js";
-import { IndexBuilder, PREPARED_SPACES } from "../mvcc/index-builder.js";
-import type { JobThread } from "../mvcc/job-host.js";
+import type { AuthStore } from "../auth/auth-store.ts";
+import { isCorruptionError } from "../backend/open-folder.ts";
+import type { KeyBounds, StateMedium } from "../backend/state-medium.ts";
+import type { Membership } from "../cluster/membership.ts";
+import type { AppliedMark } from "../gen/store.ts";
+import type { Lessor } from "../lease/lessor.ts";
+import { SPACE_BLOCK } from "../mvcc/backend.ts";
+import { DiskReads } from "../mvcc/disk-reads.ts";
+import { IndexBuilder, PREPARED_SPACES } from "../mvcc/index-builder.ts";
+import type { JobThread } from "../mvcc/job-host.ts";
 import {
   DamagedDatabaseError,
   EMPTY_REVISION,
   END_OF_SMALL_PAIRS,
   StoreLoader,
-} from "../mvcc/open-store.js";
-import { scrub } from "../mvcc/scrub.js";
-import type { Steps, Wait } from "../mvcc/steps.js";
-import type { StoreLimits } from "../mvcc/store-limits.js";
-import { StoredData } from "../mvcc/stored-data.js";
+} from "../mvcc/open-store.ts";
+import { scrub } from "../mvcc/scrub.ts";
+import type { Steps, Wait } from "../mvcc/steps.ts";
+import type { StoreLimits } from "../mvcc/store-limits.ts";
+import { StoredData } from "../mvcc/stored-data.ts";
 
 interface LoadOptions {
   readonly medium: StateMedium;

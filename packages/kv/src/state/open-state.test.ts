@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import type { Entry } from "@sagong/raft";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { recordRefusal } from "../cluster/data-dir.js";
-import type { ClusterIdentity } from "../cluster/identity.js";
-import { nodeMemberDisk } from "../disk/node-member-disk.js";
-import { openState } from "./open-state.js";
+import { recordRefusal } from "../cluster/data-dir.ts";
+import type { ClusterIdentity } from "../cluster/identity.ts";
+import { nodeMemberDisk } from "../disk/node-member-disk.ts";
+import { openState } from "./open-state.ts";
 
 let root: string;
 

@@ -5,25 +5,25 @@
  */
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { LogPosition, LogStorage } from "@sagong/raft";
-import { Applier } from "../apply/applier.js";
-import { AuthStore } from "../auth/auth-store.js";
-import { SimpleTokens } from "../auth/simple-tokens.js";
-import { BackendError } from "../backend/backend-error.js";
-import type { StateMedium } from "../backend/state-medium.js";
-import { claimDataDir, readRefusedIdentity } from "../cluster/data-dir.js";
-import type { ClusterIdentity } from "../cluster/identity.js";
-import { Membership } from "../cluster/membership.js";
-import { DataDirError } from "../disk/data-dir-error.js";
-import type { MemberDisk } from "../disk/member-disk.js";
-import { Lessor } from "../lease/lessor.js";
-import type { JobThread } from "../mvcc/job-host.js";
-import { MvccStore } from "../mvcc/mvcc-store.js";
-import { DamagedDatabaseError } from "../mvcc/open-store.js";
-import type { StoreLimits } from "../mvcc/store-limits.js";
-import { WatchableStore } from "../watch/watchable-store.js";
-import { KvStateMachine, type KvStateMachineParts } from "./kv-state-machine.js";
-import { isDamage } from "./load-state.js";
-import { ResettableStateMachine } from "./resettable-state-machine.js";
+import { Applier } from "../apply/applier.ts";
+import { AuthStore } from "../auth/auth-store.ts";
+import { SimpleTokens } from "../auth/simple-tokens.ts";
+import { BackendError } from "../backend/backend-error.ts";
+import type { StateMedium } from "../backend/state-medium.ts";
+import { claimDataDir, readRefusedIdentity } from "../cluster/data-dir.ts";
+import type { ClusterIdentity } from "../cluster/identity.ts";
+import { Membership } from "../cluster/membership.ts";
+import { DataDirError } from "../disk/data-dir-error.ts";
+import type { MemberDisk } from "../disk/member-disk.ts";
+import { Lessor } from "../lease/lessor.ts";
+import type { JobThread } from "../mvcc/job-host.ts";
+import { MvccStore } from "../mvcc/mvcc-store.ts";
+import { DamagedDatabaseError } from "../mvcc/open-store.ts";
+import type { StoreLimits } from "../mvcc/store-limits.ts";
+import { WatchableStore } from "../watch/watchable-store.ts";
+import { KvStateMachine, type KvStateMachineParts } from "./kv-state-machine.ts";
+import { isDamage } from "./load-state.ts";
+import { ResettableStateMachine } from "./resettable-state-machine.ts";
 
 export interface OpenState {
   readonly medium: StateMedium;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ResettableStateMachine } from "./resettable-state-machine.js";
+import { ResettableStateMachine } from "./resettable-state-machine.ts";
 
 it("lets Raft halt before the leader's snapshot replaces the state", async () => {
   const steps: string[] = [];

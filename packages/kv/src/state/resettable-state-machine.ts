@@ -18,7 +18,7 @@ import type {
   StateMachineSnapshot,
   Term,
 } from "@sagong/raft";
-import type { KvStateMachine } from "./kv-state-machine.js";
+import type { KvStateMachine } from "./kv-state-machine.ts";
 
 interface ResettableStateMachineOptions {
   readonly machine: Pick<KvStateMachine, keyof StateMachine>;

@@ -1,9 +1,9 @@
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { BYTES_PER_KEY, END_OF_TURN, type Steps, type Wait } from "../mvcc/steps.js";
-import { StateFixture } from "../testing/state-fixture.js";
-import { StepDriver } from "./step-driver.js";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import { BYTES_PER_KEY, END_OF_TURN, type Steps, type Wait } from "../mvcc/steps.ts";
+import { StateFixture } from "../testing/state-fixture.ts";
+import { StepDriver } from "./step-driver.ts";
 
 function setup() {
   const { store } = new StateFixture();

@@ -4,10 +4,10 @@
  * Owners take turns, and so do the pieces of one owner. No step runs while the store cannot be read.
  */
 import type { Clock } from "@sagong/base";
-import { StoreError } from "../errors/store-error.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { Steps, Wait } from "../mvcc/steps.js";
-import { WorkBudget } from "../mvcc/work-budget.js";
+import { StoreError } from "../errors/store-error.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import type { Steps, Wait } from "../mvcc/steps.ts";
+import { WorkBudget } from "../mvcc/work-budget.ts";
 
 interface StepDriverParts {
   readonly store: MvccStore;

@@ -1,12 +1,12 @@
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { MemoryBackend } from "../backend/memory-backend.js";
-import { scanLease } from "../mvcc/scan-keys.js";
-import { WorkerJobThread } from "./worker-job-thread.js";
-import { TINY_LIMITS } from "../testing/tiny-limits.js";
-import { DamagedDatabaseError } from "../mvcc/damaged-database-error.js";
-import type { JobThread } from "../mvcc/job-host.js";
-import { MvccStore } from "../mvcc/mvcc-store.js";
+import { MemoryBackend } from "../backend/memory-backend.ts";
+import { scanLease } from "../mvcc/scan-keys.ts";
+import { WorkerJobThread } from "./worker-job-thread.ts";
+import { TINY_LIMITS } from "../testing/tiny-limits.ts";
+import { DamagedDatabaseError } from "../mvcc/damaged-database-error.ts";
+import type { JobThread } from "../mvcc/job-host.ts";
+import { MvccStore } from "../mvcc/mvcc-store.ts";
 
 const RUN_KEYS = 600;
 const MERGED_FILE = 8;

@@ -1,9 +1,9 @@
 /** Reads what etcd's database records about the member itself. */
 import { decodeUtf8 } from "@sagong/base";
-import { viewOf } from "../backup/bolt/page-format.js";
-import type { BoltDatabase } from "../backup/bolt/read-database.js";
-import { BUCKET, META } from "../backup/schema.js";
-import { AlarmMember } from "../gen/rpc.js";
+import { viewOf } from "../backup/bolt/page-format.ts";
+import type { BoltDatabase } from "../backup/bolt/read-database.ts";
+import { BUCKET, META } from "../backup/schema.ts";
+import { AlarmMember } from "../gen/rpc.ts";
 
 export interface DatabaseFacts {
   /** The last log entry that the database holds: etcd's "consistent index". */

@@ -1,9 +1,9 @@
 /** Decodes an entry of etcd's log. The result depends on the entry alone. */
 import { decodeUtf8 } from "@sagong/base";
-import { AlarmAction, AlarmType } from "../gen/rpc.js";
-import { MemberAttributes, Requester } from "../gen/store.js";
-import { AnyRequest, ConfChange, V2Request, V3Request, type WalEntry } from "../gen/takeover.js";
-import { parseMemberJson } from "./etcd-members.js";
+import { AlarmAction, AlarmType } from "../gen/rpc.ts";
+import { MemberAttributes, Requester } from "../gen/store.ts";
+import { AnyRequest, ConfChange, V2Request, V3Request, type WalEntry } from "../gen/takeover.ts";
+import { parseMemberJson } from "./etcd-members.ts";
 
 export type Write = Extract<
   NonNullable<V3Request["request"]>,

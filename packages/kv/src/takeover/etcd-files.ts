@@ -10,13 +10,13 @@ import { mkdtemp, readdir, readFile, rm, symlink } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import { crc32c } from "@sagong/base";
 import { MessageDecodeError } from "@sagong/rpc/message";
-import { levelDatabases } from "../backend/level-databases.js";
-import { isLocked } from "../disk/node-member-disk.js";
-import { RaftSnapshot, SnapFile, WalSnapshot } from "../gen/takeover.js";
-import { EtcdLog } from "./etcd-log.js";
-import type { EtcdData } from "./plan-takeover.js";
-import { TakeoverRefusal } from "./takeover-refusal.js";
-import { WalReader } from "./wal-reader.js";
+import { levelDatabases } from "../backend/level-databases.ts";
+import { isLocked } from "../disk/node-member-disk.ts";
+import { RaftSnapshot, SnapFile, WalSnapshot } from "../gen/takeover.ts";
+import { EtcdLog } from "./etcd-log.ts";
+import type { EtcdData } from "./plan-takeover.ts";
+import { TakeoverRefusal } from "./takeover-refusal.ts";
+import { WalReader } from "./wal-reader.ts";
 
 const NUMBERED = /^[0-9a-f]{16}-([0-9a-f]{16})\.\w+$/;
 /** Nothing is written to the database that holds the lock. */

@@ -2,10 +2,10 @@
  * The Raft log that the records of etcd's write-ahead log leave behind, from one snapshot on. An
  * entry replaces the entry with the same index, and all later ones.
  */
-import { type WalRecord, WalEntry, WalOwner, WalSnapshot, WalState } from "../gen/takeover.js";
-import { decodeCommand, type EtcdCommand, NOTHING } from "./etcd-command.js";
-import { TakeoverRefusal } from "./takeover-refusal.js";
-import { RECORD } from "./wal-reader.js";
+import { type WalRecord, WalEntry, WalOwner, WalSnapshot, WalState } from "../gen/takeover.ts";
+import { decodeCommand, type EtcdCommand, NOTHING } from "./etcd-command.ts";
+import { TakeoverRefusal } from "./takeover-refusal.ts";
+import { RECORD } from "./wal-reader.ts";
 
 export interface EtcdEntry {
   readonly index: number;

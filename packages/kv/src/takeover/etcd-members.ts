@@ -2,10 +2,10 @@
  * The members of an etcd cluster, from its last Raft snapshot and the log entries after it. The
  * database cannot tell them: before etcd 3.6, it keeps former members, for example after a restore.
  */
-import { Member } from "../gen/rpc.js";
-import type { MemberAttributes } from "../gen/store.js";
-import type { ConfChange, RaftSnapshot } from "../gen/takeover.js";
-import { TakeoverRefusal } from "./takeover-refusal.js";
+import { Member } from "../gen/rpc.ts";
+import type { MemberAttributes } from "../gen/store.ts";
+import type { ConfChange, RaftSnapshot } from "../gen/takeover.ts";
+import { TakeoverRefusal } from "./takeover-refusal.ts";
 
 export const CHANGE = { add: 0, remove: 1, update: 2, addLearner: 3 } as const;
 

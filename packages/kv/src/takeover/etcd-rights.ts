@@ -5,15 +5,15 @@
  *
  * Nothing is applied here, so a lease counts as having every key that it may have.
  */
-import { AuthStore } from "../auth/auth-store.js";
-import { Authorization } from "../auth/authorization.js";
-import type { StoreContents } from "../backup/snapshot-contents.js";
-import { StoreError } from "../errors/store-error.js";
-import type { PutRequest, RequestOp } from "../gen/rpc.js";
-import type { Requester } from "../gen/store.js";
-import { toBinaryString } from "../mvcc/binary-string.js";
-import { contains, type KeyRange } from "../mvcc/key-range.js";
-import type { Write } from "./etcd-command.js";
+import { AuthStore } from "../auth/auth-store.ts";
+import { Authorization } from "../auth/authorization.ts";
+import type { StoreContents } from "../backup/snapshot-contents.ts";
+import { StoreError } from "../errors/store-error.ts";
+import type { PutRequest, RequestOp } from "../gen/rpc.ts";
+import type { Requester } from "../gen/store.ts";
+import { toBinaryString } from "../mvcc/binary-string.ts";
+import { contains, type KeyRange } from "../mvcc/key-range.ts";
+import type { Write } from "./etcd-command.ts";
 
 export class EtcdRights {
   readonly #contents: StoreContents;

@@ -10,17 +10,17 @@
  * That argument needs a complete log, so every sign of a missing entry is refused.
  */
 import { type HardState, majorityOf } from "@sagong/raft";
-import type { MemberStart } from "../backup/restore-member.js";
-import type { StoreContents } from "../backup/snapshot-contents.js";
-import { FROM_ETCD } from "../cluster/history.js";
-import { idText } from "../cluster/identity.js";
-import { AlarmType } from "../gen/rpc.js";
-import type { RaftSnapshot } from "../gen/takeover.js";
-import type { DatabaseFacts } from "./database-facts.js";
-import type { EtcdEntry, EtcdLog } from "./etcd-log.js";
-import { CHANGE, EtcdMembers } from "./etcd-members.js";
-import { TakeoverRefusal } from "./takeover-refusal.js";
-import { translateEntries } from "./translate-entries.js";
+import type { MemberStart } from "../backup/restore-member.ts";
+import type { StoreContents } from "../backup/snapshot-contents.ts";
+import { FROM_ETCD } from "../cluster/history.ts";
+import { idText } from "../cluster/identity.ts";
+import { AlarmType } from "../gen/rpc.ts";
+import type { RaftSnapshot } from "../gen/takeover.ts";
+import type { DatabaseFacts } from "./database-facts.ts";
+import type { EtcdEntry, EtcdLog } from "./etcd-log.ts";
+import { CHANGE, EtcdMembers } from "./etcd-members.ts";
+import { TakeoverRefusal } from "./takeover-refusal.ts";
+import { translateEntries } from "./translate-entries.ts";
 
 export interface EtcdData {
   readonly facts: DatabaseFacts;

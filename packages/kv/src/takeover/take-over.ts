@@ -21,20 +21,20 @@ import {
   syncFolder,
 } from "@sagong/base/real";
 import { MessageDecodeError } from "@sagong/rpc/message";
-import { DamagedFileError } from "../backup/bolt/damaged-file-error.js";
-import { type MemberStart, writeMemberData } from "../backup/restore-member.js";
-import { SnapshotContents, type StoreContents } from "../backup/snapshot-contents.js";
-import { SnapshotFile } from "../backup/snapshot-file.js";
-import { randomId } from "../cluster/identity.js";
-import type { StoreConfig } from "../config/store-config.js";
-import { DataDirError } from "../disk/data-dir-error.js";
-import { fencePath, isFenced } from "../disk/etcd-fence.js";
-import { nodeMemberDisk, TAKEOVER_FOLDER } from "../disk/node-member-disk.js";
-import { minTtlSeconds } from "../lease/min-ttl.js";
-import { readDatabaseFacts } from "./database-facts.js";
-import { EtcdFiles } from "./etcd-files.js";
-import { planTakeover } from "./plan-takeover.js";
-import { TakeoverRefusal } from "./takeover-refusal.js";
+import { DamagedFileError } from "../backup/bolt/damaged-file-error.ts";
+import { type MemberStart, writeMemberData } from "../backup/restore-member.ts";
+import { SnapshotContents, type StoreContents } from "../backup/snapshot-contents.ts";
+import { SnapshotFile } from "../backup/snapshot-file.ts";
+import { randomId } from "../cluster/identity.ts";
+import type { StoreConfig } from "../config/store-config.ts";
+import { DataDirError } from "../disk/data-dir-error.ts";
+import { fencePath, isFenced } from "../disk/etcd-fence.ts";
+import { nodeMemberDisk, TAKEOVER_FOLDER } from "../disk/node-member-disk.ts";
+import { minTtlSeconds } from "../lease/min-ttl.ts";
+import { readDatabaseFacts } from "./database-facts.ts";
+import { EtcdFiles } from "./etcd-files.ts";
+import { planTakeover } from "./plan-takeover.ts";
+import { TakeoverRefusal } from "./takeover-refusal.ts";
 
 type TakeoverConfig = Pick<StoreConfig, "name" | "dataDir" | "walDir" | "electionTimeoutMs">;
 

@@ -6,12 +6,12 @@
  * itself. So an entry is refused if we might apply it differently than some release of etcd.
  */
 import { encodeProposals, type Entry } from "@sagong/raft";
-import type { StoreContents } from "../backup/snapshot-contents.js";
-import { type InternalRequest, LeaseRevocation, RequestBatch, Requester } from "../gen/store.js";
-import { type EtcdCommand, NOTHING, type Write } from "./etcd-command.js";
-import type { EtcdEntry } from "./etcd-log.js";
-import { EtcdRights, putsOf } from "./etcd-rights.js";
-import { TakeoverRefusal } from "./takeover-refusal.js";
+import type { StoreContents } from "../backup/snapshot-contents.ts";
+import { type InternalRequest, LeaseRevocation, RequestBatch, Requester } from "../gen/store.ts";
+import { type EtcdCommand, NOTHING, type Write } from "./etcd-command.ts";
+import type { EtcdEntry } from "./etcd-log.ts";
+import { EtcdRights, putsOf } from "./etcd-rights.ts";
+import { TakeoverRefusal } from "./takeover-refusal.ts";
 
 export interface TranslationOptions {
   readonly contents: StoreContents;

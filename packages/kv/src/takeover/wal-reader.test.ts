@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { EtcdWal } from "../testing/etcd-folder.js";
-import { WalReader } from "./wal-reader.js";
+import { EtcdWal } from "../testing/etcd-folder.ts";
+import { WalReader } from "./wal-reader.ts";
 
 const SECTOR_BYTES = 512;
 /** The checksum, the owner and the empty snapshot. */

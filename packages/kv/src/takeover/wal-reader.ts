@@ -10,9 +10,9 @@
  */
 import { crc32c } from "@sagong/base";
 import { MessageDecodeError } from "@sagong/rpc/message";
-import { viewOf } from "../backup/bolt/page-format.js";
-import { WalRecord } from "../gen/takeover.js";
-import { TakeoverRefusal } from "./takeover-refusal.js";
+import { viewOf } from "../backup/bolt/page-format.ts";
+import { WalRecord } from "../gen/takeover.ts";
+import { TakeoverRefusal } from "./takeover-refusal.ts";
 
 export const RECORD = { owner: 1, entry: 2, state: 3, crc: 4, snapshot: 5 } as const;
 

@@ -2,8 +2,8 @@
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Backend } from "../mvcc/backend.js";
-import { blockKey } from "../mvcc/revision.js";
+import type { Backend } from "../mvcc/backend.ts";
+import { blockKey } from "../mvcc/revision.ts";
 
 export interface BackendFixture {
   readonly backend: Backend;

@@ -1,9 +1,9 @@
 /** The fairness of a member in virtual time. The test runs the turns of the event loop. */
 import { MetricsRegistry } from "@sagong/base";
-import type { Caller } from "../authentication/authenticator.js";
-import type { Lane } from "../fairness/client.js";
-import { type Fairness, openFairness } from "../fairness/open-fairness.js";
-import type { Ticket } from "../fairness/ticket.js";
+import type { Caller } from "../authentication/authenticator.ts";
+import type { Lane } from "../fairness/client.ts";
+import { type Fairness, openFairness } from "../fairness/open-fairness.ts";
+import type { Ticket } from "../fairness/ticket.ts";
 
 export const TIMEOUT_MS = 7_000;
 

@@ -2,7 +2,7 @@
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Database, DatabaseReader, Databases } from "../backend/databases.js";
+import type { Database, DatabaseReader, Databases } from "../backend/databases.ts";
 
 export interface DatabasesFixture {
   readonly databases: Databases;

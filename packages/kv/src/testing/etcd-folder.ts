@@ -2,9 +2,9 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { compareBytes, compareText, crc32c, encodeUtf8 } from "@sagong/base";
-import { type Pair, planDatabase, writeDatabase } from "../backup/bolt/write-database.js";
-import { BUCKET, META, numberBytes } from "../backup/schema.js";
-import { KeyValue } from "../gen/kv.js";
+import { type Pair, planDatabase, writeDatabase } from "../backup/bolt/write-database.ts";
+import { BUCKET, META, numberBytes } from "../backup/schema.ts";
+import { KeyValue } from "../gen/kv.ts";
 import {
   AnyRequest,
   ConfChange,
@@ -14,10 +14,10 @@ import {
   WalRecord,
   WalSnapshot,
   WalState,
-} from "../gen/takeover.js";
-import { revisionBytes } from "../mvcc/etcd-key-bucket.js";
-import { CHANGE } from "../takeover/etcd-members.js";
-import { RECORD } from "../takeover/wal-reader.js";
+} from "../gen/takeover.ts";
+import { revisionBytes } from "../mvcc/etcd-key-bucket.ts";
+import { CHANGE } from "../takeover/etcd-members.ts";
+import { RECORD } from "../takeover/wal-reader.ts";
 
 /** etcd fills a segment with zeros in advance. */
 const ZERO_BYTES = 4_096;

@@ -37,8 +37,8 @@ export {
   WatchRequest,
   type WatchResponse,
   WatchService,
-} from "../gen/rpc.js";
-export { Permission, PermissionType, UserAddOptions } from "../gen/auth.js";
+} from "../gen/rpc.ts";
+export { Permission, PermissionType, UserAddOptions } from "../gen/auth.ts";
 export {
   CampaignRequest,
   ElectionService,
@@ -46,11 +46,11 @@ export {
   LeaderRequest,
   type LeaderResponse,
   ProclaimRequest,
-} from "../gen/election.js";
-export { LockRequest, LockService } from "../gen/lock.js";
-export { keysOfLease } from "./keys-of-lease.js";
-export { simulateRebuilds } from "./simulate-rebuilds.js";
-export { randomLimits, TINY_LIMITS } from "./tiny-limits.js";
-export { STORE_LIMITS } from "../mvcc/store-limits.js";
-export { HTTP_ROUTES, servedMethods } from "./routes.js";
-export { JobHost, type JobThread } from "../mvcc/job-host.js";
+} from "../gen/election.ts";
+export { LockRequest, LockService } from "../gen/lock.ts";
+export { keysOfLease } from "./keys-of-lease.ts";
+export { simulateRebuilds } from "./simulate-rebuilds.ts";
+export { randomLimits, TINY_LIMITS } from "./tiny-limits.ts";
+export { STORE_LIMITS } from "../mvcc/store-limits.ts";
+export { HTTP_ROUTES, servedMethods } from "./routes.ts";
+export { JobHost, type JobThread } from "../mvcc/job-host.ts";

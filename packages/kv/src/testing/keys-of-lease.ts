@@ -1,6 +1,6 @@
-import { LEASE_PREFIX_BYTES, rangeOfLease } from "../mvcc/keys/lease-index.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { endOf } from "../mvcc/revision.js";
+import { LEASE_PREFIX_BYTES, rangeOfLease } from "../mvcc/keys/lease-index.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import { endOf } from "../mvcc/revision.ts";
 
 export function keysOfLease({ leases, revision }: MvccStore, id: bigint): string[] {
   const keys: string[] = [];

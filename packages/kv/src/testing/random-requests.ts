@@ -1,7 +1,7 @@
 /** Random changes of keys and leases, in every form that validation accepts. */
 import { type Random, randomBelow } from "@sagong/base";
-import { validateTxn } from "../apply/validate-request.js";
-import { StoreError } from "../errors/store-error.js";
+import { validateTxn } from "../apply/validate-request.ts";
+import { StoreError } from "../errors/store-error.ts";
 import {
   Compare,
   CompareResult,
@@ -12,9 +12,9 @@ import {
   RangeRequest,
   type RequestOp,
   TxnRequest,
-} from "../gen/rpc.js";
-import { type InternalRequest, LeaseRevocation } from "../gen/store.js";
-import { fromBinaryString } from "../mvcc/binary-string.js";
+} from "../gen/rpc.ts";
+import { type InternalRequest, LeaseRevocation } from "../gen/store.ts";
+import { fromBinaryString } from "../mvcc/binary-string.ts";
 
 export type Request = NonNullable<InternalRequest["request"]>;
 

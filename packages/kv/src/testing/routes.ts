@@ -1,8 +1,8 @@
 /** Everything that the client port serves, from the tables that the server itself uses. */
 import { assert } from "@sagong/base";
 import type { ServiceDescriptor } from "@sagong/rpc";
-import { ElectionService } from "../gen/election.js";
-import { LockService } from "../gen/lock.js";
+import { ElectionService } from "../gen/election.ts";
+import { LockService } from "../gen/lock.ts";
 import {
   AuthService,
   ClusterService,
@@ -10,11 +10,11 @@ import {
   LeaseService,
   MaintenanceService,
   WatchService,
-} from "../gen/rpc.js";
-import { FollowService } from "../gen/follow.js";
-import { METHODS } from "../rpc/methods.js";
+} from "../gen/rpc.ts";
+import { FollowService } from "../gen/follow.ts";
+import { METHODS } from "../rpc/methods.ts";
 
-export { HTTP_ROUTES } from "../http/http-handler.js";
+export { HTTP_ROUTES } from "../http/http-handler.ts";
 
 export const SERVICES: readonly ServiceDescriptor[] = [
   KvService,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { simulateRebuilds } from "./simulate-rebuilds.js";
+import { simulateRebuilds } from "./simulate-rebuilds.ts";
 
 const SEEDS = Array.from({ length: 12 }, (_, i) => i + 1);
 

@@ -9,17 +9,17 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { crc32c, type Random, randomBelow, seededRandom } from "@sagong/base";
-import type { ApplyResult } from "../apply/applier.js";
-import { CompactionRequest } from "../gen/rpc.js";
-import { visitRetainedVersions } from "../mvcc/kept-versions.js";
-import { BEFORE_ALL } from "../mvcc/revision.js";
-import { keyRange } from "../mvcc/key-range.js";
-import { runAll } from "../mvcc/steps.js";
-import { STORE_LIMITS } from "../mvcc/store-limits.js";
-import { RandomRequests, type Request } from "./random-requests.js";
-import { StateFixture } from "./state-fixture.js";
-import { randomLimits } from "./tiny-limits.js";
-import { keysOfLease } from "./keys-of-lease.js";
+import type { ApplyResult } from "../apply/applier.ts";
+import { CompactionRequest } from "../gen/rpc.ts";
+import { visitRetainedVersions } from "../mvcc/kept-versions.ts";
+import { BEFORE_ALL } from "../mvcc/revision.ts";
+import { keyRange } from "../mvcc/key-range.ts";
+import { runAll } from "../mvcc/steps.ts";
+import { STORE_LIMITS } from "../mvcc/store-limits.ts";
+import { RandomRequests, type Request } from "./random-requests.ts";
+import { StateFixture } from "./state-fixture.ts";
+import { randomLimits } from "./tiny-limits.ts";
+import { keysOfLease } from "./keys-of-lease.ts";
 
 const STEPS = 300;
 const ALL = keyRange("\0", "\0");

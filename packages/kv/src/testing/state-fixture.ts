@@ -1,9 +1,9 @@
 /** The whole state machine on an in-memory backend, with short methods for requests, for tests. */
 import { encodeUtf8, VirtualClock } from "@sagong/base";
-import { AnswerCursor } from "../apply/answer-cursor.js";
-import { Applier, type ApplyResult } from "../apply/applier.js";
-import { AuthStore } from "../auth/auth-store.js";
-import { MemoryBackend } from "../backend/memory-backend.js";
+import { AnswerCursor } from "../apply/answer-cursor.ts";
+import { Applier, type ApplyResult } from "../apply/applier.ts";
+import { AuthStore } from "../auth/auth-store.ts";
+import { MemoryBackend } from "../backend/memory-backend.ts";
 import {
   CompactionRequest,
   DeleteRangeRequest,
@@ -13,18 +13,18 @@ import {
   RangeRequest,
   type TxnRequest,
   TxnResponse,
-} from "../gen/rpc.js";
-import { AppliedMark, InternalRequest, type Requester } from "../gen/store.js";
-import { Lessor } from "../lease/lessor.js";
-import { APPLIED_MARK_KEY, type Pair } from "../mvcc/backend.js";
-import { sealValue } from "../mvcc/checksummed-value.js";
-import { MvccStore } from "../mvcc/mvcc-store.js";
-import { StoreLoader } from "../mvcc/open-store.js";
-import { IndexBuilder, PREPARED_SPACES } from "../mvcc/index-builder.js";
-import { isSteps, runAll } from "../mvcc/steps.js";
-import type { StoreLimits } from "../mvcc/store-limits.js";
-import { TINY_LIMITS } from "./tiny-limits.js";
-import { WatchableStore, type WatchableStoreOptions } from "../watch/watchable-store.js";
+} from "../gen/rpc.ts";
+import { AppliedMark, InternalRequest, type Requester } from "../gen/store.ts";
+import { Lessor } from "../lease/lessor.ts";
+import { APPLIED_MARK_KEY, type Pair } from "../mvcc/backend.ts";
+import { sealValue } from "../mvcc/checksummed-value.ts";
+import { MvccStore } from "../mvcc/mvcc-store.ts";
+import { StoreLoader } from "../mvcc/open-store.ts";
+import { IndexBuilder, PREPARED_SPACES } from "../mvcc/index-builder.ts";
+import { isSteps, runAll } from "../mvcc/steps.ts";
+import type { StoreLimits } from "../mvcc/store-limits.ts";
+import { TINY_LIMITS } from "./tiny-limits.ts";
+import { WatchableStore, type WatchableStoreOptions } from "../watch/watchable-store.ts";
 
 export const text = (value: string): Uint8Array => encodeUtf8(value);
 

@@ -1,5 +1,5 @@
 import { type Random, randomBelow } from "@sagong/base";
-import type { StoreLimits } from "../mvcc/store-limits.js";
+import type { StoreLimits } from "../mvcc/store-limits.ts";
 
 /** With these limits, a few dozen writes lead to runs, merges, deep trees and evicted pages. */
 export const TINY_LIMITS: StoreLimits = {

@@ -1,8 +1,8 @@
 import { X509Certificate } from "node:crypto";
 import { testAuthority } from "@sagong/rpc/testing";
 import { describe, expect, it } from "vitest";
-import { refusalOf } from "./certificate-rules.js";
-import { type HostResolver, checkPeerAddress } from "./check-peer-address.js";
+import { refusalOf } from "./certificate-rules.ts";
+import { type HostResolver, checkPeerAddress } from "./check-peer-address.ts";
 
 const AUTHORITY = testAuthority();
 const issue = (names: Parameters<typeof AUTHORITY.issue>[0]): X509Certificate =>

@@ -16,11 +16,11 @@ import type {
   TlsProtocol,
 } from "@sagong/rpc";
 import { readRevokedSerials } from "@sagong/rpc/x509";
-import type { TlsFiles, TlsSide } from "../config/store-config.js";
-import { refusalOf } from "./certificate-rules.js";
-import { type NamedFile, createReloadingReader, TlsFileError } from "./reload-files.js";
-import { ensureSelfSigned } from "./self-signed.js";
-import { type HostResolver, checkPeerAddress, systemResolver } from "./check-peer-address.js";
+import type { TlsFiles, TlsSide } from "../config/store-config.ts";
+import { refusalOf } from "./certificate-rules.ts";
+import { type NamedFile, createReloadingReader, TlsFileError } from "./reload-files.ts";
+import { ensureSelfSigned } from "./self-signed.ts";
+import { type HostResolver, checkPeerAddress, systemResolver } from "./check-peer-address.ts";
 
 export interface OpenTls {
   readonly server: ServerTls;

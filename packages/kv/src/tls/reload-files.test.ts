@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { createLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { createReloadingReader, TlsFileError } from "./reload-files.js";
+import { createReloadingReader, TlsFileError } from "./reload-files.ts";
 
 let dir: string;
 let said: string[];

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { ensureSelfSigned, type SelfSignedFiles } from "./self-signed.js";
+import { ensureSelfSigned, type SelfSignedFiles } from "./self-signed.ts";
 
 const DAY_MS = 86_400_000;
 const clock = new VirtualClock();

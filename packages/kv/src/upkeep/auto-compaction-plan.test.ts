@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { AutoCompaction } from "../config/parse-auto-compaction.js";
-import { compactionPlan } from "./auto-compaction-plan.js";
+import type { AutoCompaction } from "../config/parse-auto-compaction.ts";
+import { compactionPlan } from "./auto-compaction-plan.ts";
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;

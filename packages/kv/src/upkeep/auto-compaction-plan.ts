@@ -9,7 +9,7 @@
  * - revision: every five minutes, all revisions except the configured number of latest ones are
  *   compacted.
  */
-import type { AutoCompaction } from "../config/parse-auto-compaction.js";
+import type { AutoCompaction } from "../config/parse-auto-compaction.ts";
 
 /** Called at each interval. Every member records revisions, but only the leader carries out the compactions. */
 export interface CompactionPlan {

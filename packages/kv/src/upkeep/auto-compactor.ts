@@ -3,9 +3,9 @@
  * compaction when its clean-up has finished (state/compaction-loop.ts).
  */
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
-import type { AutoCompaction } from "../config/parse-auto-compaction.js";
-import { StoreError } from "../errors/store-error.js";
-import { type CompactionPlan, compactionPlan } from "./auto-compaction-plan.js";
+import type { AutoCompaction } from "../config/parse-auto-compaction.ts";
+import { StoreError } from "../errors/store-error.ts";
+import { type CompactionPlan, compactionPlan } from "./auto-compaction-plan.ts";
 
 interface AutoCompactorOptions {
   readonly policy: AutoCompaction;

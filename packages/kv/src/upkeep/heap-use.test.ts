@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { LeaseRevocation } from "../gen/store.js";
-import { StateFixture } from "../testing/state-fixture.js";
-import { fitsDeletion, type HeapUse, heapUseOf } from "./heap-use.js";
+import { LeaseRevocation } from "../gen/store.ts";
+import { StateFixture } from "../testing/state-fixture.ts";
+import { fitsDeletion, type HeapUse, heapUseOf } from "./heap-use.ts";
 
 const MEBIBYTE = 1024 * 1024;
 const COUNT = 200;

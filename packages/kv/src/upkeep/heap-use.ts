@@ -5,8 +5,8 @@
  * Keys are on disk, so the use is computed from the leases. V8's own figure includes
  * garbage, and collecting a large heap would pause the member for longer than an election.
  */
-import type { Lessor } from "../lease/lessor.js";
-import type { KeyTotals } from "../mvcc/keys/index-entry.js";
+import type { Lessor } from "../lease/lessor.ts";
+import type { KeyTotals } from "../mvcc/keys/index-entry.ts";
 
 export interface StateOnHeap {
   readonly lessor: Pick<Lessor, "size">;

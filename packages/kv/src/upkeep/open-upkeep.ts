@@ -2,20 +2,20 @@
 import { type Clock, type DiskReserve, errorText, type Logger } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
 import type { ServiceImplementation } from "@sagong/rpc";
-import type { Applier } from "../apply/applier.js";
-import type { Membership } from "../cluster/membership.js";
-import type { PeerChannels } from "../cluster/peer-channels.js";
-import type { StateMedium } from "../backend/state-medium.js";
-import type { StoreConfig } from "../config/store-config.js";
-import type { RequestProposer } from "../consensus/request-proposer.js";
-import type { KeyTotals } from "../mvcc/keys/index-entry.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { ResettableStateMachine } from "../state/resettable-state-machine.js";
-import { AutoCompactor } from "./auto-compactor.js";
-import { heapUseOf, type StateOnHeap } from "./heap-use.js";
-import { createSpaceService, majorityHasSpace } from "./peer-space.js";
-import { Quota } from "./space-quota.js";
-import { SpaceAlarmPublisher } from "./publish-space-alarm.js";
+import type { Applier } from "../apply/applier.ts";
+import type { Membership } from "../cluster/membership.ts";
+import type { PeerChannels } from "../cluster/peer-channels.ts";
+import type { StateMedium } from "../backend/state-medium.ts";
+import type { StoreConfig } from "../config/store-config.ts";
+import type { RequestProposer } from "../consensus/request-proposer.ts";
+import type { KeyTotals } from "../mvcc/keys/index-entry.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import type { ResettableStateMachine } from "../state/resettable-state-machine.ts";
+import { AutoCompactor } from "./auto-compactor.ts";
+import { heapUseOf, type StateOnHeap } from "./heap-use.ts";
+import { createSpaceService, majorityHasSpace } from "./peer-space.ts";
+import { Quota } from "./space-quota.ts";
+import { SpaceAlarmPublisher } from "./publish-space-alarm.ts";
 
 interface UpkeepDependencies extends StateOnHeap {
   readonly heapBytes?: number;

@@ -2,10 +2,10 @@
 import { errorText, type Logger } from "@sagong/base";
 import { majorityOf } from "@sagong/raft";
 import { implement, type MethodDescriptor, type ServiceImplementation } from "@sagong/rpc";
-import type { Membership } from "../cluster/membership.js";
-import type { PeerChannels } from "../cluster/peer-channels.js";
-import { SpaceRequest, SpaceResponse } from "../gen/store.js";
-import type { Quota } from "./space-quota.js";
+import type { Membership } from "../cluster/membership.ts";
+import type { PeerChannels } from "../cluster/peer-channels.ts";
+import { SpaceRequest, SpaceResponse } from "../gen/store.ts";
+import type { Quota } from "./space-quota.ts";
 
 const SpaceService: {
   readonly name: string;

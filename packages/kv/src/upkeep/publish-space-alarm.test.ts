@@ -1,7 +1,7 @@
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { AlarmAction, type AlarmMember, type AlarmRequest, AlarmType } from "../gen/rpc.js";
-import { SpaceAlarmPublisher } from "./publish-space-alarm.js";
+import { AlarmAction, type AlarmMember, type AlarmRequest, AlarmType } from "../gen/rpc.ts";
+import { SpaceAlarmPublisher } from "./publish-space-alarm.ts";
 
 it("SpaceAlarmPublisher does not reject writes itself during a CORRUPT alarm, because the log does", () => {
   const isShut: boolean[] = [];

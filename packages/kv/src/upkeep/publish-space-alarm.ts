@@ -8,10 +8,10 @@
  * with space form a majority, so that they keep accepting writes.
  */
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import type { AlarmsAndDowngrade } from "../apply/alarms-and-downgrade.js";
-import type { Membership } from "../cluster/membership.js";
-import { AlarmAction, type AlarmRequest, AlarmType } from "../gen/rpc.js";
-import type { Quota } from "./space-quota.js";
+import type { AlarmsAndDowngrade } from "../apply/alarms-and-downgrade.ts";
+import type { Membership } from "../cluster/membership.ts";
+import { AlarmAction, type AlarmRequest, AlarmType } from "../gen/rpc.ts";
+import type { Quota } from "./space-quota.ts";
 
 interface SpaceAlarmOptions {
   readonly memberId: bigint;

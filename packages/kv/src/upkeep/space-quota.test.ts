@@ -1,7 +1,7 @@
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { DataDirError } from "../disk/data-dir-error.js";
-import { Quota } from "./space-quota.js";
+import { DataDirError } from "../disk/data-dir-error.ts";
+import { Quota } from "./space-quota.ts";
 
 const settle = (): Promise<void> => new Promise((done) => setImmediate(done));
 

@@ -17,13 +17,13 @@ import {
   type Timer,
   untilNextPeriod,
 } from "@sagong/base";
-import type { PutRoom } from "../backend/disk-budget.js";
-import { DataDirError } from "../disk/data-dir-error.js";
-import type { Shortage } from "../errors/space-shortage.js";
-import { StoreError } from "../errors/store-error.js";
-import type { KeyTotals } from "../mvcc/keys/index-entry.js";
-import type { HeapUse } from "./heap-use.js";
-import { UnguardedQuota } from "./unguarded-quota.js";
+import type { PutRoom } from "../backend/disk-budget.ts";
+import { DataDirError } from "../disk/data-dir-error.ts";
+import type { Shortage } from "../errors/space-shortage.ts";
+import { StoreError } from "../errors/store-error.ts";
+import type { KeyTotals } from "../mvcc/keys/index-entry.ts";
+import type { HeapUse } from "./heap-use.ts";
+import { UnguardedQuota } from "./unguarded-quota.ts";
 
 interface QuotaOptions {
   /** A negative value means that only the disk limits the size. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { UnguardedQuota } from "./unguarded-quota.js";
+import { UnguardedQuota } from "./unguarded-quota.ts";
 
 const MIB = 1024 * 1024;
 

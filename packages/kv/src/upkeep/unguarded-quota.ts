@@ -5,10 +5,10 @@
  * for them. The decision is made before a request enters the log, and has no effect on apply.
  */
 import { type DiskReserve, reserveBytesOf } from "@sagong/base";
-import { tombstoneBytesOf } from "../backend/disk-budget.js";
-import { StoreError } from "../errors/store-error.js";
-import type { KeyTotals } from "../mvcc/keys/index-entry.js";
-import type { HeapUse } from "./heap-use.js";
+import { tombstoneBytesOf } from "../backend/disk-budget.ts";
+import { StoreError } from "../errors/store-error.ts";
+import type { KeyTotals } from "../mvcc/keys/index-entry.ts";
+import type { HeapUse } from "./heap-use.ts";
 
 export interface SpaceMeasurement {
   readonly sizeBytes: number;

@@ -9,15 +9,15 @@
  * G2 during a slice, the `from` of a watcher that has already received its events is after the
  *    slice. Only watchers that need no changes of the slice may join.
  */
-import { EventType } from "../gen/kv.js";
-import type { Change } from "../mvcc/change.js";
-import { contains } from "../mvcc/key-range.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { Steps, Wait } from "../mvcc/steps.js";
-import { encodeBlock, type EventBlock } from "./event-block.js";
-import { WaitingSteps } from "./waiting-steps.js";
-import { NO_DELETE, NO_PUT, PREV_KV, type Watcher } from "./watcher.js";
-import { WatchIndex } from "./watch-index.js";
+import { EventType } from "../gen/kv.ts";
+import type { Change } from "../mvcc/change.ts";
+import { contains } from "../mvcc/key-range.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import type { Steps, Wait } from "../mvcc/steps.ts";
+import { encodeBlock, type EventBlock } from "./event-block.ts";
+import { WaitingSteps } from "./waiting-steps.ts";
+import { NO_DELETE, NO_PUT, PREV_KV, type Watcher } from "./watcher.ts";
+import { WatchIndex } from "./watch-index.ts";
 
 export interface CohortServices {
   /** A random seed that is kept secret from clients (interval-tree.ts). */

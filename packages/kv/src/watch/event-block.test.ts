@@ -1,10 +1,10 @@
 import { concatBytes, encodeUtf8, equalBytes } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { EventType, KeyValue } from "../gen/kv.js";
-import { WatchResponse } from "../gen/rpc.js";
-import type { Change } from "../mvcc/change.js";
-import { EventBlock } from "./event-block.js";
+import { EventType, KeyValue } from "../gen/kv.ts";
+import { WatchResponse } from "../gen/rpc.ts";
+import type { Change } from "../mvcc/change.ts";
+import { EventBlock } from "./event-block.ts";
 
 const pair = (key: string, size: number): KeyValue =>
   KeyValue.create({ key: encodeUtf8(key), value: new Uint8Array(size), modRevision: 7 });

@@ -2,11 +2,11 @@
  * Encoded events, shared by all watchers that receive the same events. They form the `events` field
  * of a WatchResponse, which follows the per-watcher fields.
  */
-import { EventType } from "../gen/kv.js";
-import type { Change } from "../mvcc/change.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { BYTES_PER_KEY, runAll, type Steps, type Wait } from "../mvcc/steps.js";
-import { PreviousValues } from "./previous-values.js";
+import { EventType } from "../gen/kv.ts";
+import type { Change } from "../mvcc/change.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import { BYTES_PER_KEY, runAll, type Steps, type Wait } from "../mvcc/steps.ts";
+import { PreviousValues } from "./previous-values.ts";
 
 /** Field 11 of WatchResponse, a message. */
 const EVENTS_TAG = (11 << 3) | 2;

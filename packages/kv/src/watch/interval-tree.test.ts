@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { contains, type KeyRange } from "../mvcc/key-range.js";
-import { IntervalTree } from "./interval-tree.js";
+import { contains, type KeyRange } from "../mvcc/key-range.ts";
+import { IntervalTree } from "./interval-tree.ts";
 
 const name = (range: KeyRange): string => `${range.start}:${range.end ?? "∞"}`;
 

@@ -10,7 +10,7 @@
  * T3 `maxEnd` is the greatest end in a node's subtree.
  */
 import { compareText } from "@sagong/base";
-import type { KeyRange } from "../mvcc/key-range.js";
+import type { KeyRange } from "../mvcc/key-range.ts";
 
 interface Node<T> {
   readonly start: string;

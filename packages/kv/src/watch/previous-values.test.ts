@@ -1,9 +1,9 @@
 import { decodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { KeyValue } from "../gen/kv.js";
-import { runAll } from "../mvcc/steps.js";
-import { StateFixture, text } from "../testing/state-fixture.js";
-import { PreviousValues } from "./previous-values.js";
+import { KeyValue } from "../gen/kv.ts";
+import { runAll } from "../mvcc/steps.ts";
+import { StateFixture, text } from "../testing/state-fixture.ts";
+import { PreviousValues } from "./previous-values.ts";
 
 const KEYS = 1_000;
 const KEYS_PER_TXN = 250;

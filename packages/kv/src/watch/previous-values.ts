@@ -4,12 +4,12 @@
  * revision are read in the order in which they were written, so that each block is read once.
  */
 import { uninitializedBytes } from "@sagong/base";
-import type { Change } from "../mvcc/change.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { Revision } from "../mvcc/revision.js";
-import { BYTES_PER_KEY, type Steps, type Wait } from "../mvcc/steps.js";
-import { isSmallView } from "../mvcc/trim-view.js";
-import { sortPositions } from "./sort-positions.js";
+import type { Change } from "../mvcc/change.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import type { Revision } from "../mvcc/revision.ts";
+import { BYTES_PER_KEY, type Steps, type Wait } from "../mvcc/steps.ts";
+import { isSmallView } from "../mvcc/trim-view.ts";
+import { sortPositions } from "./sort-positions.ts";
 
 /** A revision with more changes is worth sorting. */
 const UNSORTED_CHANGES_MAX = 32;

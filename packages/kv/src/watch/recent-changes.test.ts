@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { EventType } from "../gen/kv.js";
-import type { Change } from "../mvcc/change.js";
-import { RecentChanges } from "./recent-changes.js";
+import { EventType } from "../gen/kv.ts";
+import type { Change } from "../mvcc/change.ts";
+import { RecentChanges } from "./recent-changes.ts";
 
 const change = (revision: number, bytes: Uint8Array = new Uint8Array(1)): Change => ({
   key: "k",

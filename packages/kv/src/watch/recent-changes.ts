@@ -6,7 +6,7 @@
  *    the next revision (M1 of MVCC).
  */
 import { AssertionError } from "@sagong/base";
-import type { Change } from "../mvcc/change.js";
+import type { Change } from "../mvcc/change.ts";
 
 /** Approximate memory of a change in addition to its pair: its objects, and its key as text. */
 const OVERHEAD_BYTES = 200;

@@ -1,4 +1,4 @@
-import type { Steps } from "../mvcc/steps.js";
+import type { Steps } from "../mvcc/steps.ts";
 
 const STEP_MOVES = 16_384;
 /** A move costs this part of a key. */

@@ -5,19 +5,19 @@
  * older changes, a watcher of only a few keys reads the history of those keys by itself. Other
  * watchers read all changes in cohorts. A watcher with a full sink waits until the sink has room.
  */
-import { isSingleKey, type KeyRange } from "../mvcc/key-range.js";
-import type { Change } from "../mvcc/change.js";
-import { entriesOfKeys, readChange } from "../mvcc/changes-of-keys.js";
-import type { IndexEntry } from "../mvcc/keys/index-entry.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { AFTER_ALL, type Revision } from "../mvcc/revision.js";
-import type { Steps, Wait } from "../mvcc/steps.js";
-import { changesFor, Cohort, type CohortServices } from "./cohort.js";
-import { encodeBlock } from "./event-block.js";
-import { bytesOf, type RecentChanges } from "./recent-changes.js";
-import { WaitingSteps } from "./waiting-steps.js";
-import { PREV_KV, type Watcher, type WatchSink } from "./watcher.js";
-import type { WatchLimits } from "./watch-limits.js";
+import { isSingleKey, type KeyRange } from "../mvcc/key-range.ts";
+import type { Change } from "../mvcc/change.ts";
+import { entriesOfKeys, readChange } from "../mvcc/changes-of-keys.ts";
+import type { IndexEntry } from "../mvcc/keys/index-entry.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import { AFTER_ALL, type Revision } from "../mvcc/revision.ts";
+import type { Steps, Wait } from "../mvcc/steps.ts";
+import { changesFor, Cohort, type CohortServices } from "./cohort.ts";
+import { encodeBlock } from "./event-block.ts";
+import { bytesOf, type RecentChanges } from "./recent-changes.ts";
+import { WaitingSteps } from "./waiting-steps.ts";
+import { PREV_KV, type Watcher, type WatchSink } from "./watcher.ts";
+import type { WatchLimits } from "./watch-limits.ts";
 
 interface UnsyncedWatchersDependencies {
   readonly store: MvccStore;

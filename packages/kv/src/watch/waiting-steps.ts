@@ -1,5 +1,5 @@
-import type { DiskReads } from "../mvcc/disk-reads.js";
-import type { Steps, Wait } from "../mvcc/steps.js";
+import type { DiskReads } from "../mvcc/disk-reads.ts";
+import type { Steps, Wait } from "../mvcc/steps.ts";
 
 /** Work for watchers, which synchronous calls continue. A wait for the disk ends with `onGateOpened`. */
 export class WaitingSteps {

@@ -1,10 +1,10 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { EventType } from "../gen/kv.js";
-import type { Change } from "../mvcc/change.js";
-import { contains } from "../mvcc/key-range.js";
-import { WatchIndex } from "./watch-index.js";
-import { Watcher, type WatchSink } from "./watcher.js";
+import { EventType } from "../gen/kv.ts";
+import type { Change } from "../mvcc/change.ts";
+import { contains } from "../mvcc/key-range.ts";
+import { WatchIndex } from "./watch-index.ts";
+import { Watcher, type WatchSink } from "./watcher.ts";
 
 const NOWHERE: WatchSink = {
   isFull: false,

@@ -3,10 +3,10 @@
  * watchers of ranges with an interval tree. Watchers of the same range form a group, which is found
  * only once.
  */
-import type { Change } from "../mvcc/change.js";
-import { isSingleKey, type KeyRange } from "../mvcc/key-range.js";
-import { IntervalTree } from "./interval-tree.js";
-import type { Watcher } from "./watcher.js";
+import type { Change } from "../mvcc/change.ts";
+import { isSingleKey, type KeyRange } from "../mvcc/key-range.ts";
+import { IntervalTree } from "./interval-tree.ts";
+import type { Watcher } from "./watcher.ts";
 
 export class WatchGroup {
   readonly range: KeyRange;

@@ -1,13 +1,13 @@
 import { decodeUtf8, encodeUtf8, VirtualClock } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { EventType } from "../gen/kv.js";
-import type { Event } from "../gen/kv.js";
-import { DeleteRangeRequest, PutRequest, TxnRequest, WatchResponse } from "../gen/rpc.js";
-import { contains } from "../mvcc/key-range.js";
-import { StateFixture } from "../testing/state-fixture.js";
-import type { EventBlock } from "./event-block.js";
-import { Watcher, type WatcherOptions, type WatchSink } from "./watcher.js";
+import { EventType } from "../gen/kv.ts";
+import type { Event } from "../gen/kv.ts";
+import { DeleteRangeRequest, PutRequest, TxnRequest, WatchResponse } from "../gen/rpc.ts";
+import { contains } from "../mvcc/key-range.ts";
+import { StateFixture } from "../testing/state-fixture.ts";
+import type { EventBlock } from "./event-block.ts";
+import { Watcher, type WatcherOptions, type WatchSink } from "./watcher.ts";
 
 const show = ({ type, kv }: Event): string =>
   `${type === EventType.DELETE ? "-" : "+"}${decodeUtf8(kv?.key ?? new Uint8Array(0))}@${kv?.modRevision}`;

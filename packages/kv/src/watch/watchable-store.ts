@@ -16,14 +16,14 @@
  * W3 progress is reported only for events that were offered and accepted before.
  */
 import type { Clock } from "@sagong/base";
-import type { Change } from "../mvcc/change.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { beginRecentSlice, UnsyncedWatchers } from "./unsynced-watchers.js";
-import { Cohort, type CohortServices } from "./cohort.js";
-import type { EventBlock } from "./event-block.js";
-import { RecentChanges } from "./recent-changes.js";
-import type { Watcher, WatchSink } from "./watcher.js";
-import { DEFAULT_WATCH_LIMITS, type WatchLimits } from "./watch-limits.js";
+import type { Change } from "../mvcc/change.ts";
+import type { MvccStore } from "../mvcc/mvcc-store.ts";
+import { beginRecentSlice, UnsyncedWatchers } from "./unsynced-watchers.ts";
+import { Cohort, type CohortServices } from "./cohort.ts";
+import type { EventBlock } from "./event-block.ts";
+import { RecentChanges } from "./recent-changes.ts";
+import type { Watcher, WatchSink } from "./watcher.ts";
+import { DEFAULT_WATCH_LIMITS, type WatchLimits } from "./watch-limits.ts";
 
 export interface WatchableStoreOptions {
   /** Shapes the tree of watched ranges. Clients must not know it. Default: 0. */

@@ -1,8 +1,8 @@
 /** A single watch: its options, its progress, and the sink for its events. */
-import type { KeyRange } from "../mvcc/key-range.js";
-import type { Cohort } from "./cohort.js";
-import type { EventBlock } from "./event-block.js";
-import type { WatchGroup } from "./watch-index.js";
+import type { KeyRange } from "../mvcc/key-range.ts";
+import type { Cohort } from "./cohort.ts";
+import type { EventBlock } from "./event-block.ts";
+import type { WatchGroup } from "./watch-index.ts";
 
 /** Receives the events of the watchers that belong to one stream. A sink never calls the store. */
 export interface WatchSink {

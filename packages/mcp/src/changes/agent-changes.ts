@@ -5,8 +5,8 @@
 import { type Random, randomId } from "@sagong/base";
 import { ObjectError, type ObjectSession, planUndoSince, undoSince } from "@sagong/client/objects";
 import type { AnswerMask } from "@sagong/insight/secrets";
-import { type PlannedWrite, writtenName } from "./planned-write.js";
-import { writePlan } from "./write-plan.js";
+import { type PlannedWrite, writtenName } from "./planned-write.ts";
+import { writePlan } from "./write-plan.ts";
 
 interface ShownPlan {
   readonly writes: readonly PlannedWrite[];

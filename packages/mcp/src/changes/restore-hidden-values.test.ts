@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { AnswerMask } from "@sagong/insight/secrets";
-import { restoreHiddenValues } from "./restore-hidden-values.js";
+import { restoreHiddenValues } from "./restore-hidden-values.ts";
 
 const HIDDEN = "***hidden-7***";
 const app = (spec: object) => ({ kind: "App", metadata: { name: "a" }, spec });

@@ -4,7 +4,7 @@ import { writeJson } from "@sagong/api/codec";
 import { isRecord } from "@sagong/base";
 import { ObjectError } from "@sagong/client/objects";
 import { type AnswerMask, PLACEHOLDER } from "@sagong/insight/secrets";
-import { CUT_MARK } from "../fit-answer.js";
+import { CUT_MARK } from "../fit-answer.ts";
 
 /** Throws `ObjectError` if a text with a placeholder was edited or moved, which could reveal its value. */
 export function restoreHiddenValues(

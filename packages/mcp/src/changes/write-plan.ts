@@ -8,7 +8,7 @@ import {
   sendTransaction,
 } from "@sagong/client/objects";
 import { errorLine } from "@sagong/client/session";
-import { bindToCurrent, type PlannedWrite, writtenName } from "./planned-write.js";
+import { bindToCurrent, type PlannedWrite, writtenName } from "./planned-write.ts";
 
 /** Resolves with the revision of the transaction. Undefined if there is none to undo. */
 export async function writePlan(

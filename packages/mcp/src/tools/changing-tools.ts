@@ -1,7 +1,7 @@
 /** The tools of `--allow-changes`. */
 import * as z from "zod";
-import type { AgentChanges } from "../changes/agent-changes.js";
-import { defineTool, type Tool } from "./tool.js";
+import type { AgentChanges } from "../changes/agent-changes.ts";
+import { defineTool, type Tool } from "./tool.ts";
 
 export function changingTools(changes: AgentChanges): readonly Tool[] {
   const inputSchema = z.strictObject({

@@ -11,16 +11,16 @@ import {
 import { throwAll } from "@sagong/client/session";
 import { isComplete, losesData, planManifests } from "@sagong/insight/fork";
 import * as z from "zod";
-import type { AgentChanges } from "../changes/agent-changes.js";
+import type { AgentChanges } from "../changes/agent-changes.ts";
 import {
   bindToCurrent,
   type PlannedWrite,
   recordRequest,
   writtenName,
-} from "../changes/planned-write.js";
+} from "../changes/planned-write.ts";
 import type { AnswerMask } from "@sagong/insight/secrets";
-import { restoreHiddenValues } from "../changes/restore-hidden-values.js";
-import { defineTool, NAMESPACE, type Tool, type ToolSession } from "./tool.js";
+import { restoreHiddenValues } from "../changes/restore-hidden-values.ts";
+import { defineTool, NAMESPACE, type Tool, type ToolSession } from "./tool.ts";
 
 const MAX_MANIFESTS_LENGTH = 1_000_000;
 const MAX_OBJECTS = 100;

@@ -13,7 +13,7 @@ import { queryText, resourcePath } from "@sagong/client/rest";
 import { Inquiry } from "@sagong/insight/inquiry";
 import { readClusterStatus, readLatestChanges } from "@sagong/insight/status";
 import * as z from "zod";
-import { defineTool, NAMESPACE, type Tool, type ToolSession } from "./tool.js";
+import { defineTool, NAMESPACE, type Tool, type ToolSession } from "./tool.ts";
 
 /** The limit of `sagong status` for a full check. */
 const MAX_PODS = 5_000;

@@ -8,7 +8,7 @@ import { realClock } from "@sagong/base/real";
 import { type ClusterPki, openPki } from "@sagong/client/pki";
 import { RestConnection } from "@sagong/client/rest";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { ApiBalancer, SERVER_NAME } from "./api-balancer.js";
+import { ApiBalancer, SERVER_NAME } from "./api-balancer.ts";
 
 const dir = mkdtempSync(`${tmpdir()}/sagong-balancer-`);
 const clock = realClock();

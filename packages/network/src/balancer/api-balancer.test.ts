@@ -8,7 +8,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { testAuthority } from "@sagong/rpc/testing";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { ApiBalancer, SERVER_NAME } from "./api-balancer.js";
+import { ApiBalancer, SERVER_NAME } from "./api-balancer.ts";
 
 const CHECK_MS = 2_000;
 const POLL = { interval: 2, timeout: 20_000 } as const;

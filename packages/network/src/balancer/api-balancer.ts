@@ -12,8 +12,8 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { type Clock, hostAndPort, type Logger, sleep } from "@sagong/base";
 import { startDeadline } from "@sagong/client/objects";
-import { firstAnsweringServer } from "./first-answering-server.js";
-import { checkServerHealth, type ServerHealth } from "./server-health.js";
+import { firstAnsweringServer } from "./first-answering-server.ts";
+import { checkServerHealth, type ServerHealth } from "./server-health.ts";
 
 export interface ApiBalancerOptions {
   readonly host: string;

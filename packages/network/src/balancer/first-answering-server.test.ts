@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { ApiBalancer } from "./api-balancer.js";
+import { ApiBalancer } from "./api-balancer.ts";
 
 type Behaviour = (socket: Socket) => void;
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, expect, it, vi } from "vitest";
-import { startServerDiscovery, readServers } from "./follow-servers.js";
+import { startServerDiscovery, readServers } from "./follow-servers.ts";
 
 const SLICE = {
   endpoints: [{ addresses: ["10.0.0.1"] }, { addresses: ["10.0.0.2"] }],

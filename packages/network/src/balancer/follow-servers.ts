@@ -9,7 +9,7 @@ import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { type Clock, errorText, hostAndPort, type Logger, sleep } from "@sagong/base";
 import { replaceFile } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
-import type { ApiBalancer } from "./api-balancer.js";
+import type { ApiBalancer } from "./api-balancer.ts";
 
 export interface ServerDiscoveryOptions {
   /** File for the list. */

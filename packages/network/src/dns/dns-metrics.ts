@@ -18,9 +18,9 @@ import {
 import { registerProcessMetrics } from "@sagong/base/real";
 import type { ListeningServer } from "@sagong/client/controller";
 import { DNSSEC_OK } from "dns-packet";
-import { startHttpServer } from "../proxy/health/http-responses.js";
-import type { Query } from "./query.js";
-import type { AnswerCache, CacheCounts } from "./upstream/answer-cache.js";
+import { startHttpServer } from "../proxy/health/http-responses.ts";
+import type { Query } from "./query.ts";
+import type { AnswerCache, CacheCounts } from "./upstream/answer-cache.ts";
 
 export interface AnsweredQuery {
   readonly query: Query;

@@ -1,3 +1,3 @@
 /** DNS for services and pods. */
-export { DNS_DEFAULTS, startDns } from "./start-dns.js";
-export { systemServers } from "./upstream/forwarder.js";
+export { DNS_DEFAULTS, startDns } from "./start-dns.ts";
+export { systemServers } from "./upstream/forwarder.ts";

@@ -9,11 +9,11 @@ import {
   ROUTED_SLICES,
 } from "@sagong/client/controller";
 import type { IndexDefinition, Projection } from "@sagong/client/informer";
-import { addressFieldsOf, hasAddress } from "./address-fields.js";
-import { BY_SENDER_ADDRESS } from "./is-stranger.js";
-import { addressesOf } from "./zone/cluster-zone.js";
-import type { Directory } from "./zone/directory.js";
-import { reverseName } from "./zone/reverse-name.js";
+import { addressFieldsOf, hasAddress } from "./address-fields.ts";
+import { BY_SENDER_ADDRESS } from "./is-stranger.ts";
+import { addressesOf } from "./zone/cluster-zone.ts";
+import type { Directory } from "./zone/directory.ts";
+import { reverseName } from "./zone/reverse-name.ts";
 
 const SERVICES_BY_ADDRESS: IndexDefinition<Service> = {
   keysOf: (service) => reverseNames(addressesOf(service)),

@@ -4,10 +4,10 @@ import { NAMES } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ControllerContext } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
-import { hasAddress } from "./address-fields.js";
-import { WITH_ADDRESS } from "./informer-directory.js";
-import { BY_SENDER_ADDRESS } from "./is-stranger.js";
-import { type Peer, type PeerDirectory, peerOf } from "./zone/peer.js";
+import { hasAddress } from "./address-fields.ts";
+import { WITH_ADDRESS } from "./informer-directory.ts";
+import { BY_SENDER_ADDRESS } from "./is-stranger.ts";
+import { type Peer, type PeerDirectory, peerOf } from "./zone/peer.ts";
 
 /** Each version of a pod is parsed once. */
 const PARSED = new WeakMap<Pod, Peer | undefined>();

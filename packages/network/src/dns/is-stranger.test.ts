@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { BY_SENDER_ADDRESS, isStranger } from "./is-stranger.js";
+import { BY_SENDER_ADDRESS, isStranger } from "./is-stranger.ts";
 
 const known = BY_SENDER_ADDRESS.keysOf({
   apiVersion: "v1",

@@ -5,8 +5,8 @@ import { type AddressInfo, createServer, type Server, type Socket } from "node:n
 import { pipeline } from "node:stream/promises";
 import type { SocketAddress } from "@sagong/api/meta";
 import { errorText, hasCode, hostAndPort, type Logger, TaskGroup } from "@sagong/base";
-import { addLengthPrefix, MessageFrameDecoder } from "./message-frames.js";
-import type { Protocol } from "./query.js";
+import { addLengthPrefix, MessageFrameDecoder } from "./message-frames.ts";
+import type { Protocol } from "./query.ts";
 
 /** Answers a message. Resolves with undefined if no response must be sent. */
 type Answer = (

@@ -5,11 +5,11 @@ import { ControllerContext } from "@sagong/client/controller";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { decode, encode, type Packet } from "dns-packet";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { informerDirectory } from "./informer-directory.js";
-import { informerPeers } from "./informer-peers.js";
-import { Responder } from "./responder.js";
-import { ClusterZone } from "./zone/cluster-zone.js";
-import { PeerNames } from "./zone/peer-names.js";
+import { informerDirectory } from "./informer-directory.ts";
+import { informerPeers } from "./informer-peers.ts";
+import { Responder } from "./responder.ts";
+import { ClusterZone } from "./zone/cluster-zone.ts";
+import { PeerNames } from "./zone/peer-names.ts";
 
 const [WEB, API, DB, OTHER, PLAIN] = ["10.1.0.1", "10.1.0.2", "10.1.0.3", "10.1.0.4", "10.1.0.5"];
 const NODE = "192.0.2.1";

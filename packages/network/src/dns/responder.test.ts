@@ -3,11 +3,11 @@ import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { decode, encode } from "dns-packet";
 import * as fc from "fast-check";
 import { expect, it, vi } from "vitest";
-import { RCODE } from "./query.js";
-import { Responder } from "./responder.js";
-import type { Forwarder } from "./upstream/forwarder.js";
-import { ClusterZone } from "./zone/cluster-zone.js";
-import { PeerNames } from "./zone/peer-names.js";
+import { RCODE } from "./query.ts";
+import { Responder } from "./responder.ts";
+import type { Forwarder } from "./upstream/forwarder.ts";
+import { ClusterZone } from "./zone/cluster-zone.ts";
+import { PeerNames } from "./zone/peer-names.ts";
 
 const zone = new ClusterZone("cluster.local", {
   service: () => undefined,

@@ -1,7 +1,7 @@
 /** Answers a DNS message from the cluster's records or with the help of upstream servers. */
 import { type Clock, delay, type Logger, errorText, type Random, randomBelow } from "@sagong/base";
 import { type Answer, decode, type Question } from "dns-packet";
-import type { DnsMetrics } from "./dns-metrics.js";
+import type { DnsMetrics } from "./dns-metrics.ts";
 import {
   opcodeOf,
   type Protocol,
@@ -11,12 +11,12 @@ import {
   type Reply,
   upstreamQuery,
   writeReply,
-} from "./query.js";
-import { type Forwarder, withId } from "./upstream/forwarder.js";
-import { WaitSlots } from "./waiting-places.js";
-import { addressRecord, type ClusterZone } from "./zone/cluster-zone.js";
-import type { PeerNames } from "./zone/peer-names.js";
-import type { ZoneRecord } from "./zone/record.js";
+} from "./query.ts";
+import { type Forwarder, withId } from "./upstream/forwarder.ts";
+import { WaitSlots } from "./waiting-places.ts";
+import { addressRecord, type ClusterZone } from "./zone/cluster-zone.ts";
+import type { PeerNames } from "./zone/peer-names.ts";
+import type { ZoneRecord } from "./zone/record.ts";
 
 export interface ResponderParts {
   readonly zone: ClusterZone;

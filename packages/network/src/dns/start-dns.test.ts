@@ -9,8 +9,8 @@ import { hostAndPort, seededRandom, silentLogger, VirtualClock } from "@sagong/b
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { decode, encode, type Packet, TRUNCATED_RESPONSE } from "dns-packet";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { addLengthPrefix, MessageFrameDecoder } from "./message-frames.js";
-import { type DnsOptions, type RunningDns, startDns } from "./start-dns.js";
+import { addLengthPrefix, MessageFrameDecoder } from "./message-frames.ts";
+import { type DnsOptions, type RunningDns, startDns } from "./start-dns.ts";
 
 const LOOPBACK = { host: "127.0.0.1", port: 0 };
 const namespace = "default";

@@ -7,15 +7,15 @@ import {
   PublishedService,
   type RunningComponent,
 } from "@sagong/client/controller";
-import { DnsMetrics } from "./dns-metrics.js";
-import { informerDirectory, WITH_ADDRESS } from "./informer-directory.js";
-import { informerPeers } from "./informer-peers.js";
-import { BY_SENDER_ADDRESS, isStranger } from "./is-stranger.js";
-import { DnsListener } from "./listener.js";
-import { Responder } from "./responder.js";
-import { Forwarder, systemServers } from "./upstream/forwarder.js";
-import { ClusterZone } from "./zone/cluster-zone.js";
-import { PeerNames } from "./zone/peer-names.js";
+import { DnsMetrics } from "./dns-metrics.ts";
+import { informerDirectory, WITH_ADDRESS } from "./informer-directory.ts";
+import { informerPeers } from "./informer-peers.ts";
+import { BY_SENDER_ADDRESS, isStranger } from "./is-stranger.ts";
+import { DnsListener } from "./listener.ts";
+import { Responder } from "./responder.ts";
+import { Forwarder, systemServers } from "./upstream/forwarder.ts";
+import { ClusterZone } from "./zone/cluster-zone.ts";
+import { PeerNames } from "./zone/peer-names.ts";
 
 export const DNS_DEFAULTS = {
   clusterDomain: "cluster.local",

@@ -1,7 +1,7 @@
 import { GATEWAY_CLASSES, GATEWAYS, HTTP_ROUTES, REFERENCE_GRANTS } from "@sagong/api";
 import type { ControllerContext } from "@sagong/client/controller";
 import { expect, it } from "vitest";
-import { discoverGatewayApi } from "./gateway-informers.js";
+import { discoverGatewayApi } from "./gateway-informers.ts";
 
 it.each([
   [["v1beta1", "v1"], { grantVersion: "v1" }],

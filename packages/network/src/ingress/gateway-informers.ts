@@ -23,12 +23,12 @@ import {
   type WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
-import { findCertificateError } from "./http/read-certificate.js";
-import { usesPatterns } from "./routes/convert-http-route.js";
-import { gatewayClassStatus, gatewayStatus, routeStatus } from "./routes/gateway-conditions.js";
-import { type GatewayPlan, planGateways } from "./routes/gateway-routes.js";
-import { loadPatternCompiler, type PatternCompiler } from "./routes/regular-expression.js";
-import { TlsPolicies } from "./tls-policies.js";
+import { findCertificateError } from "./http/read-certificate.ts";
+import { usesPatterns } from "./routes/convert-http-route.ts";
+import { gatewayClassStatus, gatewayStatus, routeStatus } from "./routes/gateway-conditions.ts";
+import { type GatewayPlan, planGateways } from "./routes/gateway-routes.ts";
+import { loadPatternCompiler, type PatternCompiler } from "./routes/regular-expression.ts";
+import { TlsPolicies } from "./tls-policies.ts";
 
 export const TLS_SECRETS = { fieldSelector: "type=kubernetes.io/tls" };
 const CLASS_NAME = "sagong";

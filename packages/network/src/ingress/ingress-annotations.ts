@@ -11,7 +11,7 @@ import {
 import { errorText, TaskGroup } from "@sagong/base";
 import { Informer } from "@sagong/client/informer";
 import type { ControllerContext } from "@sagong/client/controller";
-import type { AnnotatedIngress } from "./routes/annotated-routes.js";
+import type { AnnotatedIngress } from "./routes/annotated-routes.ts";
 
 export class IngressAnnotations {
   readonly #context: ControllerContext;

@@ -24,7 +24,7 @@ import {
   referenceTo,
   writeStatus,
 } from "@sagong/client/controller";
-import type { IngressAnnotations } from "./ingress-annotations.js";
+import type { IngressAnnotations } from "./ingress-annotations.ts";
 
 export const CLASS_NAME = "sagong";
 /** Key for the IngressClass in the queue. No ingress can have this key. */

@@ -8,16 +8,16 @@ import {
   PublishedService,
 } from "@sagong/client/controller";
 import type { KeyPair } from "@sagong/client/pki";
-import { discoverGatewayApi, GatewayInformers, TLS_SECRETS } from "./gateway-informers.js";
-import { AcmeChallenges } from "./http/acme-challenges.js";
-import { Certificates } from "./http/certificates.js";
-import { ConnectionPool } from "./http/connection-pool.js";
-import { Http2Client } from "./http/http2-client.js";
-import { IngressServer, type IngressServerOptions } from "./http/ingress-server.js";
-import { RequestHandler } from "./http/request-handler.js";
-import type { IngressAnnotations } from "./ingress-annotations.js";
-import { publicAddresses } from "./ingress-status.js";
-import { RouteInformers } from "./route-informers.js";
+import { discoverGatewayApi, GatewayInformers, TLS_SECRETS } from "./gateway-informers.ts";
+import { AcmeChallenges } from "./http/acme-challenges.ts";
+import { Certificates } from "./http/certificates.ts";
+import { ConnectionPool } from "./http/connection-pool.ts";
+import { Http2Client } from "./http/http2-client.ts";
+import { IngressServer, type IngressServerOptions } from "./http/ingress-server.ts";
+import { RequestHandler } from "./http/request-handler.ts";
+import type { IngressAnnotations } from "./ingress-annotations.ts";
+import { publicAddresses } from "./ingress-status.ts";
+import { RouteInformers } from "./route-informers.ts";
 
 export interface OpenIngressOptions extends Pick<
   IngressServerOptions,

@@ -19,17 +19,17 @@ import {
   labelKey,
   ROUTED_SLICES,
 } from "@sagong/client/controller";
-import { type GatewayInformers, TLS_SECRETS } from "./gateway-informers.js";
-import { IngressAnnotations } from "./ingress-annotations.js";
-import { type CertificateBinding, certificatesOf } from "./routes/certificate-use.js";
-import { routesOfIngresses } from "./routes/annotated-routes.js";
-import type { ServicePortKey } from "./routes/route.js";
-import { RouteTable } from "./routes/route-table.js";
+import { type GatewayInformers, TLS_SECRETS } from "./gateway-informers.ts";
+import { IngressAnnotations } from "./ingress-annotations.ts";
+import { type CertificateBinding, certificatesOf } from "./routes/certificate-use.ts";
+import { routesOfIngresses } from "./routes/annotated-routes.ts";
+import type { ServicePortKey } from "./routes/route.ts";
+import { RouteTable } from "./routes/route-table.ts";
 import {
   EXTERNAL_FORBIDDEN,
   type ServiceEndpoints,
   serviceEndpoints,
-} from "./routes/service-endpoints.js";
+} from "./routes/service-endpoints.ts";
 
 /** Debounce time for changes. */
 const SETTLE_MS = 20;

@@ -11,7 +11,7 @@ import {
   ingressSpecFor,
 } from "@sagong/fixtures/ingress-cluster";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { selfSignedPair } from "./http/certificates.js";
+import { selfSignedPair } from "./http/certificates.ts";
 
 let cluster: IngressCluster;
 beforeEach(async () => {

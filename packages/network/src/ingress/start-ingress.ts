@@ -5,11 +5,11 @@
 import { networkInterfaces } from "node:os";
 import { errorText, sleep } from "@sagong/base";
 import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller";
-import { closeDetour, openDetour } from "../nftables/port-detour.js";
-import { createDefaultPair } from "./http/certificates.js";
-import { IngressStatus } from "./ingress-status.js";
-import { type OpenIngress, openIngress } from "./open-ingress.js";
-import type { Entry } from "./routes/route.js";
+import { closeDetour, openDetour } from "../nftables/port-detour.ts";
+import { createDefaultPair } from "./http/certificates.ts";
+import { IngressStatus } from "./ingress-status.ts";
+import { type OpenIngress, openIngress } from "./open-ingress.ts";
+import type { Entry } from "./routes/route.ts";
 
 export const INGRESS_DEFAULTS = {
   hosts: ["127.0.0.1"],

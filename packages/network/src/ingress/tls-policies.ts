@@ -2,7 +2,7 @@
 import { GATEWAYS } from "@sagong/api";
 import type { ControllerContext } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
-import type { BackendTlsPolicy } from "./routes/gateway-routes.js";
+import type { BackendTlsPolicy } from "./routes/gateway-routes.ts";
 
 const KIND = { group: GATEWAYS.group, resource: "backendtlspolicies", kind: "BackendTLSPolicy" };
 

@@ -1,2 +1,2 @@
 /** Enforcement of network policies. */
-export { type RunningNetworkPolicies, startNetworkPolicies } from "./start-network-policies.js";
+export { type RunningNetworkPolicies, startNetworkPolicies } from "./start-network-policies.ts";

@@ -5,12 +5,12 @@ import { realClock } from "@sagong/base/real";
 import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { Nftables } from "../nftables/nftables.js";
+import { Nftables } from "../nftables/nftables.ts";
 import {
   type NetworkPolicyOptions,
   type RunningNetworkPolicies,
   startNetworkPolicies,
-} from "./start-network-policies.js";
+} from "./start-network-policies.ts";
 
 const clock = realClock();
 const namespace = "default";

@@ -23,9 +23,9 @@ import {
   ControllerContext,
   type RunningComponent,
 } from "@sagong/client/controller";
-import { Nftables } from "../nftables/nftables.js";
-import { PolicyTable } from "./nftables/enforce-policies.js";
-import { TrafficPlan } from "./plan/traffic-plan.js";
+import { Nftables } from "../nftables/nftables.ts";
+import { PolicyTable } from "./nftables/enforce-policies.ts";
+import { TrafficPlan } from "./plan/traffic-plan.ts";
 
 const NETWORK_POLICY_DEFAULTS = { table: "sagong-policies" } as const;
 const TABLE = "table";

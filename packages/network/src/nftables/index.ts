@@ -1,4 +1,4 @@
 /** Updates the kernel's packet filter. */
-export { Nftables } from "./nftables.js";
-export { closeDetour } from "./port-detour.js";
-export { runTool } from "./run-tool.js";
+export { Nftables } from "./nftables.ts";
+export { closeDetour } from "./port-detour.ts";
+export { runTool } from "./run-tool.ts";

@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { nftName } from "./nft-text.js";
-import { Nftables } from "./nftables.js";
+import { nftName } from "./nft-text.ts";
+import { Nftables } from "./nftables.ts";
 
 describe.skipIf(!canCreateNetworkNamespaces())("Nftables", () => {
   let network: NetworkNamespace;

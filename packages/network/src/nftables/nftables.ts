@@ -5,7 +5,7 @@
 import { spawn } from "node:child_process";
 import { Mutex } from "@sagong/base";
 import { envWithToolPath } from "@sagong/base/real";
-import { NftSession } from "./nft-session.js";
+import { NftSession } from "./nft-session.ts";
 
 /** Timeout of a transaction. One with 10,000 endpoints takes 5 s on a busy machine. */
 const TIMEOUT_MS = 60_000;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { formatDetour } from "./port-detour.js";
+import { formatDetour } from "./port-detour.ts";
 
 const divertOf = (neighbours: readonly string[]): readonly string[] | undefined =>
   /chain divert \{ (.*); \}$/m.exec(formatDetour({ ports: [443], neighbours }))?.[1]?.split("; ");

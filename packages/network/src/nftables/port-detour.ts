@@ -6,7 +6,7 @@
  * The table outlives the process. The next ingress removes it, and its ports expire by themselves.
  */
 import { isIPv4 } from "node:net";
-import { Nftables } from "./nftables.js";
+import { Nftables } from "./nftables.ts";
 
 export interface Detour {
   readonly ports: readonly number[];

@@ -2,7 +2,7 @@ import { EventEmitter } from "node:events";
 import type { Socket } from "node:net";
 import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { OnDemandTraffic } from "./on-demand-traffic.js";
+import { OnDemandTraffic } from "./on-demand-traffic.ts";
 
 /** Returns an unconnected socket. The test sets its byte counters. */
 function createFakeSocket(): Socket & { bytesRead: number } {

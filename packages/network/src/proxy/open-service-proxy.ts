@@ -1,14 +1,14 @@
 /** Selects the proxy mode: the configured mode, or the best available one. */
 import { errorText } from "@sagong/base";
-import { needsLocalhostListener, LocalhostPortsProxy } from "./nftables/localhost-ports.js";
-import { NftablesProxy, type NftablesProxyOptions } from "./nftables/nftables-proxy.js";
-import { OnDemandProxy } from "./on-demand/on-demand-proxy.js";
-import type { ServiceProxy } from "./service-proxy.js";
+import { needsLocalhostListener, LocalhostPortsProxy } from "./nftables/localhost-ports.ts";
+import { NftablesProxy, type NftablesProxyOptions } from "./nftables/nftables-proxy.ts";
+import { OnDemandProxy } from "./on-demand/on-demand-proxy.ts";
+import type { ServiceProxy } from "./service-proxy.ts";
 import {
   UserspaceProxy,
   type UserspaceProxyDependencies,
   type UserspaceProxyOptions,
-} from "./userspace/userspace-proxy.js";
+} from "./userspace/userspace-proxy.ts";
 
 /** `auto`: nftables if it is available, otherwise userspace. */
 export type ProxyMode = "auto" | "nftables" | "userspace";

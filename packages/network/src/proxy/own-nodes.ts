@@ -6,8 +6,8 @@ import { NODES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import type { ControllerContext } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
-import type { ProxyNode } from "./plan/plan-service.js";
-import type { NodeNetwork } from "./service-proxy.js";
+import type { ProxyNode } from "./plan/plan-service.ts";
+import type { NodeNetwork } from "./service-proxy.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 

@@ -21,15 +21,15 @@ import {
   serviceKeyOf,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
-import type { HealthCheck } from "./health/health-check-ports.js";
-import type { ProxyHealth } from "./health/proxy-health.js";
-import type { OnDemandTraffic } from "./on-demand-traffic.js";
-import { UsageReporter } from "./on-demand/use-reports.js";
-import type { LocalNodes } from "./own-nodes.js";
-import { planService } from "./plan/plan-service.js";
-import type { ProxyMetrics } from "./proxy-metrics.js";
-import type { ServiceProxy } from "./service-proxy.js";
-import { ruleKey, type ServiceRule } from "./service-rule.js";
+import type { HealthCheck } from "./health/health-check-ports.ts";
+import type { ProxyHealth } from "./health/proxy-health.ts";
+import type { OnDemandTraffic } from "./on-demand-traffic.ts";
+import { UsageReporter } from "./on-demand/use-reports.ts";
+import type { LocalNodes } from "./own-nodes.ts";
+import { planService } from "./plan/plan-service.ts";
+import type { ProxyMetrics } from "./proxy-metrics.ts";
+import type { ServiceProxy } from "./service-proxy.ts";
+import { ruleKey, type ServiceRule } from "./service-rule.ts";
 
 export interface ProxyLoopParts {
   readonly nodeName: string;

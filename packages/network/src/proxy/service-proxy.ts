@@ -2,7 +2,7 @@
  * Interface for proxies that forward connections from services to endpoints, either in the kernel
  * or in this process.
  */
-import type { ServiceRule } from "./service-rule.js";
+import type { ServiceRule } from "./service-rule.ts";
 
 export interface RuleChange {
   /** New and changed rules by `ruleKey`. */

@@ -4,7 +4,7 @@ import { realClock } from "@sagong/base/real";
 import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type ProxyOptions, type RunningProxy, startProxy } from "./start-proxy.js";
+import { type ProxyOptions, type RunningProxy, startProxy } from "./start-proxy.ts";
 
 const namespace = "default";
 const LOOPBACK = { host: "127.0.0.1", port: 0 };

@@ -13,17 +13,17 @@ import {
   type RunningComponent,
   ZPages,
 } from "@sagong/client/controller";
-import { HealthCheckPorts } from "./health/health-check-ports.js";
-import { type HttpResponse, startHttpServer } from "./health/http-responses.js";
-import { ProxyHealth } from "./health/proxy-health.js";
-import type { NftablesProxyOptions } from "./nftables/nftables-proxy.js";
-import { OnDemandTraffic } from "./on-demand-traffic.js";
-import { openServiceProxy, type ProxyMode } from "./open-service-proxy.js";
-import { LocalNodes } from "./own-nodes.js";
-import { ProxyLoop } from "./proxy-loop.js";
-import { ProxyMetrics } from "./proxy-metrics.js";
-import { hostsOfNodePorts } from "./userspace/node-port-hosts.js";
-import type { UserspaceProxyOptions } from "./userspace/userspace-proxy.js";
+import { HealthCheckPorts } from "./health/health-check-ports.ts";
+import { type HttpResponse, startHttpServer } from "./health/http-responses.ts";
+import { ProxyHealth } from "./health/proxy-health.ts";
+import type { NftablesProxyOptions } from "./nftables/nftables-proxy.ts";
+import { OnDemandTraffic } from "./on-demand-traffic.ts";
+import { openServiceProxy, type ProxyMode } from "./open-service-proxy.ts";
+import { LocalNodes } from "./own-nodes.ts";
+import { ProxyLoop } from "./proxy-loop.ts";
+import { ProxyMetrics } from "./proxy-metrics.ts";
+import { hostsOfNodePorts } from "./userspace/node-port-hosts.ts";
+import type { UserspaceProxyOptions } from "./userspace/userspace-proxy.ts";
 
 type ModeOptions = NftablesProxyOptions & UserspaceProxyOptions;
 

@@ -1,3 +1,3 @@
 /** Helpers for tests. */
-export { namespaceObject, podObject, policyObject } from "../network-policy/testing/objects.js";
-export { emitProgram } from "./emitted-program.js";
+export { namespaceObject, podObject, policyObject } from "../network-policy/testing/objects.ts";
+export { emitProgram } from "./emitted-program.ts";

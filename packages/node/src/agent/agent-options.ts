@@ -3,16 +3,16 @@ import type { Clock, Logger, MetricsRegistry, Random } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { FlagTexts } from "@sagong/client/controller";
 import type { KeyPair } from "@sagong/client/pki";
-import type { DockerConfig } from "../images/registry-client/credentials.js";
-import type { RegistrySettings } from "../images/registry-client/registry-settings.js";
-import type { KeptLogOptions } from "./logs/kept-logs.js";
-import type { NodeNetworkOptions } from "./network/node-network.js";
-import type { ImageVerification } from "./pod/images/verification-policy.js";
-import type { EvictionOptions } from "./pressure/eviction-manager.js";
-import type { ContainerRuntime } from "./runtime/runtime.js";
-import type { HostProcessPolicy } from "./runtime/runtime-kind.js";
-import type { AgentServerOptions } from "./server/agent-server.js";
-import type { Signals } from "./stats/signals.js";
+import type { DockerConfig } from "../images/registry-client/credentials.ts";
+import type { RegistrySettings } from "../images/registry-client/registry-settings.ts";
+import type { KeptLogOptions } from "./logs/kept-logs.ts";
+import type { NodeNetworkOptions } from "./network/node-network.ts";
+import type { ImageVerification } from "./pod/images/verification-policy.ts";
+import type { EvictionOptions } from "./pressure/eviction-manager.ts";
+import type { ContainerRuntime } from "./runtime/runtime.ts";
+import type { HostProcessPolicy } from "./runtime/runtime-kind.ts";
+import type { AgentServerOptions } from "./server/agent-server.ts";
+import type { Signals } from "./stats/signals.ts";
 
 export interface NodeAgentOptions extends KeptLogOptions {
   readonly nodeName: string;

@@ -1,7 +1,7 @@
 /** Finds the pod that a request to the agent's server names. */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { PodSandbox } from "./runtime/model/pod-sandbox.js";
-import type { ContainerRuntime } from "./runtime/runtime.js";
+import type { PodSandbox } from "./runtime/model/pod-sandbox.ts";
+import type { ContainerRuntime } from "./runtime/runtime.ts";
 
 export interface PodRequest {
   readonly namespace: string;

@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { findInaccessibleFolder, makeTraversable, makePublicFolder } from "./folder-access.js";
+import { findInaccessibleFolder, makeTraversable, makePublicFolder } from "./folder-access.ts";
 
 let dir: string;
 beforeEach(() => {

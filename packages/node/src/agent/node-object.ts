@@ -4,7 +4,7 @@ import type { Node, NodeCondition } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { isExtendedResource } from "@sagong/api/types";
 import { KUBERNETES_VERSION } from "@sagong/base";
-import { type NodePressure, PRESSURE_CONDITIONS } from "./pressure/node-pressure.js";
+import { type NodePressure, PRESSURE_CONDITIONS } from "./pressure/node-pressure.ts";
 
 export interface NodeFacts {
   readonly name: string;

@@ -3,10 +3,10 @@ import type { KubeObject } from "@sagong/api";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
 import type { LogLevel } from "@sagong/base";
-import type { Kind } from "../kind/kind.js";
-import type { KnownKind, KnownKinds, OtherKind } from "./owned-kinds.js";
-import type { Wanted } from "./owned-objects.js";
-import type { ObjectOfKind, Watch } from "./watch.js";
+import type { Kind } from "../kind/kind.ts";
+import type { KnownKind, KnownKinds, OtherKind } from "./owned-kinds.ts";
+import type { Wanted } from "./owned-objects.ts";
+import type { ObjectOfKind, Watch } from "./watch.ts";
 
 /** For example `30s`, `5m` or `1h30m`. */
 export type Duration = `${number}${"ms" | "s" | "m" | "h"}${string}`;

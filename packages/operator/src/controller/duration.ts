@@ -1,5 +1,5 @@
 import { parseDurationMs } from "@sagong/base";
-import type { Duration } from "./controller.js";
+import type { Duration } from "./controller.ts";
 
 /** Throws `TypeError` if the text is no duration, or a negative one. */
 export function milliseconds(duration: Duration): number {

@@ -19,8 +19,8 @@ import {
   kind,
   type ToolsWithList,
   watch,
-} from "../index.js";
-import { type RunningControllers, startControllers } from "../run/start-controllers.js";
+} from "../index.ts";
+import { type RunningControllers, startControllers } from "../run/start-controllers.ts";
 
 const Site = kind({ group: "example.com", version: "v1", kind: "Site", spec: { title: "string" } });
 type Options = ControllerOptions<Instance<typeof Site>, ToolsWithList>;

@@ -30,15 +30,15 @@ import {
   writeStatus,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
-import type { Controller, Duration, Outcome } from "./controller.js";
-import { milliseconds } from "./duration.js";
-import { errorWithCauses } from "./error-with-causes.js";
-import { nextStatus, type ObjectStatus, type ReportedCondition } from "./next-status.js";
-import { resourceOf } from "./owned-kinds.js";
-import { OwnedObjects } from "./owned-objects.js";
-import { RunTools } from "./run-tools.js";
-import { watchesOf } from "./watch.js";
-import { WatchedObjects } from "./watched-objects.js";
+import type { Controller, Duration, Outcome } from "./controller.ts";
+import { milliseconds } from "./duration.ts";
+import { errorWithCauses } from "./error-with-causes.ts";
+import { nextStatus, type ObjectStatus, type ReportedCondition } from "./next-status.ts";
+import { resourceOf } from "./owned-kinds.ts";
+import { OwnedObjects } from "./owned-objects.ts";
+import { RunTools } from "./run-tools.ts";
+import { watchesOf } from "./watch.ts";
+import { WatchedObjects } from "./watched-objects.ts";
 
 interface WithStatus extends KubeObject {
   readonly status?: ObjectStatus | undefined;

@@ -5,12 +5,12 @@ import type { Clock } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { EventRecorder } from "@sagong/client/controller";
 import { readinessOf } from "@sagong/client/objects";
-import type { ListOptions, Owned, ToolsWithList } from "./controller.js";
-import { checkSelectorOption, labelSelection } from "./label-selection.js";
-import type { ReportedCondition } from "./next-status.js";
-import { type KnownKind, type OtherKind, resourceOf } from "./owned-kinds.js";
-import type { OwnedObjects, Wanted } from "./owned-objects.js";
-import type { WatchedObjects } from "./watched-objects.js";
+import type { ListOptions, Owned, ToolsWithList } from "./controller.ts";
+import { checkSelectorOption, labelSelection } from "./label-selection.ts";
+import type { ReportedCondition } from "./next-status.ts";
+import { type KnownKind, type OtherKind, resourceOf } from "./owned-kinds.ts";
+import type { OwnedObjects, Wanted } from "./owned-objects.ts";
+import type { WatchedObjects } from "./watched-objects.ts";
 
 export interface RunToolsOptions {
   readonly object: Stored;

@@ -1,8 +1,8 @@
 /** The entries of a controller's `watches`. */
 import type { KubeObject, Stored } from "@sagong/api";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
-import { checkSelectorOption } from "./label-selection.js";
-import type { KnownKind, KnownKinds, OtherKind } from "./owned-kinds.js";
+import { checkSelectorOption } from "./label-selection.ts";
+import type { KnownKind, KnownKinds, OtherKind } from "./owned-kinds.ts";
 
 /** The type of a kind's objects, as the API server returns them. */
 export type ObjectOfKind<K> = Stored<

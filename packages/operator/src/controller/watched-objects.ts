@@ -8,9 +8,9 @@ import { keyOf, keyText, type KubeObject, type ObjectKey, type Resource } from "
 import type { LabelMatcher } from "@sagong/api/selectors";
 import type { ControllerContext } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
-import { labelSelection } from "./label-selection.js";
-import { resourceOf } from "./owned-kinds.js";
-import type { Watch } from "./watch.js";
+import { labelSelection } from "./label-selection.ts";
+import { resourceOf } from "./owned-kinds.ts";
+import type { Watch } from "./watch.ts";
 
 export interface WatchedObjectsOptions {
   /** The controller's kind. */

@@ -1,6 +1,6 @@
 /** Converts fields to the JSON schema of a CustomResourceDefinition. Pure. */
 import type { JSONSchemaProps } from "@sagong/api/gen/apiextensions-v1";
-import type { Field, FieldSchema, Rule, Shape } from "./shape.js";
+import type { Field, FieldSchema, Rule, Shape } from "./shape.ts";
 
 /**
  * Returns the schema of an object with these fields. A field is required unless it has a default or

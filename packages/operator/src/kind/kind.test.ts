@@ -1,6 +1,6 @@
 import { describe, expect, expectTypeOf, it, vi } from "vitest";
-import { type Instance, kind } from "./kind.js";
-import type { StandardSchema } from "./standard-schema.js";
+import { type Instance, kind } from "./kind.ts";
+import type { StandardSchema } from "./standard-schema.ts";
 
 const names = { group: "example.com", version: "v1", kind: "Site" } as const;
 

@@ -10,15 +10,15 @@ import type {
   JSONSchemaProps,
 } from "@sagong/api/gen/apiextensions-v1";
 import type { Condition, ObjectMeta } from "@sagong/api/gen/meta-v1";
-import { objectSchema, withRules } from "./field-schema.js";
+import { objectSchema, withRules } from "./field-schema.ts";
 import {
   type AnyVersion,
   type Conversion,
   createConverter,
   type OlderVersion,
-} from "./older-versions.js";
-import type { ObjectOf, Rule, Shape } from "./shape.js";
-import { isStandardSchema, type StandardSchema, structuralSchema } from "./standard-schema.js";
+} from "./older-versions.ts";
+import type { ObjectOf, Rule, Shape } from "./shape.ts";
+import { isStandardSchema, type StandardSchema, structuralSchema } from "./standard-schema.ts";
 
 /**
  * The type of the values that a schema describes. The schema is a set of fields, or comes from zod,

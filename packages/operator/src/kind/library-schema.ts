@@ -5,8 +5,8 @@
  */
 import { equalTrees, type Tree } from "@sagong/api/codec";
 import { isRecord } from "@sagong/base";
-import { withFlags } from "./go-pattern.js";
-import type { StandardSchema } from "./standard-schema.js";
+import { withFlags } from "./go-pattern.ts";
+import type { StandardSchema } from "./standard-schema.ts";
 
 /** Keyword that lists what the JSON schema of a field cannot express. */
 export const UNCHECKED = "x-sagong-unchecked";

@@ -4,9 +4,9 @@
  */
 import type { KubeObject } from "@sagong/api";
 import type { CustomResourceDefinitionVersion } from "@sagong/api/gen/apiextensions-v1";
-import type { SchemaValue } from "./kind.js";
-import type { Shape } from "./shape.js";
-import type { StandardSchema } from "./standard-schema.js";
+import type { SchemaValue } from "./kind.ts";
+import type { Shape } from "./shape.ts";
+import type { StandardSchema } from "./standard-schema.ts";
 
 /** An older version of a kind. Converting with `up` and `down` must not lose any field. */
 export interface OlderVersion<Old, Spec> {

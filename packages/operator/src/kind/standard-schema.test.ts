@@ -1,6 +1,6 @@
 /** The inputs have the forms that zod 4, valibot 1 and ArkType 2 and 3 write. */
 import { expect, it } from "vitest";
-import { type StandardSchema, structuralSchema } from "./standard-schema.js";
+import { type StandardSchema, structuralSchema } from "./standard-schema.ts";
 
 type Json = Record<string, unknown>;
 type Hooks = Record<string, ((context: Json) => Json | undefined) | undefined>;

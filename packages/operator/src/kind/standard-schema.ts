@@ -6,8 +6,8 @@
 import type { Tree } from "@sagong/api/codec";
 import type { JSONSchemaProps } from "@sagong/api/gen/apiextensions-v1";
 import { errorText, isRecord } from "@sagong/base";
-import { goPattern } from "./go-pattern.js";
-import { librarySchema, listOf, UNCHECKED } from "./library-schema.js";
+import { goPattern } from "./go-pattern.ts";
+import { librarySchema, listOf, UNCHECKED } from "./library-schema.ts";
 
 /**
  * A schema from zod 4.2 or later, ArkType 2.1.28 or later, or valibot with

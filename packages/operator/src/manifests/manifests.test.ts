@@ -2,8 +2,8 @@ import type { KubeObject } from "@sagong/api";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
 import { expect, it } from "vitest";
-import { controller, kind } from "../index.js";
-import { manifests } from "./manifests.js";
+import { controller, kind } from "../index.ts";
+import { manifests } from "./manifests.ts";
 
 const Site = kind({ group: "example.com", version: "v1", kind: "Site", spec: {} });
 const sites = controller(Site, {

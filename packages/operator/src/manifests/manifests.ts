@@ -4,14 +4,14 @@ import type { WebhookClientConfig } from "@sagong/api/gen/admissionregistration-
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
-import type { Controller } from "../controller/controller.js";
-import { webhookNames } from "../webhooks/run-webhooks.js";
+import type { Controller } from "../controller/controller.ts";
+import { webhookNames } from "../webhooks/run-webhooks.ts";
 import {
   definitionOf,
   hasWebhooks,
   webhookConfigurations,
-} from "../webhooks/webhook-configurations.js";
-import { certificateRules, controllerRules, electionRules } from "./roles.js";
+} from "../webhooks/webhook-configurations.ts";
+import { certificateRules, controllerRules, electionRules } from "./roles.ts";
 
 /** Options of `manifests()`. */
 export interface ManifestOptions {

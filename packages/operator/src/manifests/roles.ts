@@ -2,10 +2,10 @@
 import { EVENTS, LEASES, type Resource, SECRETS } from "@sagong/api";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
 import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
-import type { Controller } from "../controller/controller.js";
-import { resourceOf } from "../controller/owned-kinds.js";
-import { watchesOf } from "../controller/watch.js";
-import { MUTATING, VALIDATING, webhooksOf } from "../webhooks/webhook-configurations.js";
+import type { Controller } from "../controller/controller.ts";
+import { resourceOf } from "../controller/owned-kinds.ts";
+import { watchesOf } from "../controller/watch.ts";
+import { MUTATING, VALIDATING, webhooksOf } from "../webhooks/webhook-configurations.ts";
 
 /** Permissions on the objects that the controllers use, in all namespaces. */
 export function controllerRules(controllers: readonly Controller[]): readonly PolicyRule[] {

@@ -2,7 +2,7 @@
  * Lets a tool load a program and collect its controllers without running them. The list is global,
  * because the program may have its own copy of this module.
  */
-import type { Controller } from "../controller/controller.js";
+import type { Controller } from "../controller/controller.ts";
 
 const KEY: unique symbol = Symbol.for("sagong.dev/recorded-runs");
 

@@ -9,13 +9,13 @@ import {
   streamLogger,
 } from "@sagong/base/real";
 import { findKubeconfig, RestConnection, RestObjectClient } from "@sagong/client/rest";
-import type { Controller, RunOptions } from "../controller/controller.js";
-import { HEALTH_PORT, WEBHOOK_PORT } from "../manifests/manifests.js";
-import { runWebhooks } from "../webhooks/run-webhooks.js";
-import { hasWebhooks } from "../webhooks/webhook-configurations.js";
-import { recordedRuns } from "./recorded-runs.js";
-import { serveHealth } from "./serve-health.js";
-import { startControllers } from "./start-controllers.js";
+import type { Controller, RunOptions } from "../controller/controller.ts";
+import { HEALTH_PORT, WEBHOOK_PORT } from "../manifests/manifests.ts";
+import { runWebhooks } from "../webhooks/run-webhooks.ts";
+import { hasWebhooks } from "../webhooks/webhook-configurations.ts";
+import { recordedRuns } from "./recorded-runs.ts";
+import { serveHealth } from "./serve-health.ts";
+import { startControllers } from "./start-controllers.ts";
 
 /**
  * Runs several controllers with one connection and shared caches. Resolves when they have stopped. Rejects with

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { MetricsRegistry } from "@sagong/base";
 import { expect, it, onTestFinished } from "vitest";
-import { serveHealth } from "./serve-health.js";
+import { serveHealth } from "./serve-health.ts";
 
 it.each([
   [200, {}],

@@ -8,8 +8,8 @@ import {
   runWithoutElection,
   startElectedComponent,
 } from "@sagong/client/controller";
-import type { Controller } from "../controller/controller.js";
-import { ReconcileLoop } from "../controller/reconcile-loop.js";
+import type { Controller } from "../controller/controller.ts";
+import { ReconcileLoop } from "../controller/reconcile-loop.ts";
 
 export interface StartOptions {
   /** Namespace of the objects. Default: all namespaces. */

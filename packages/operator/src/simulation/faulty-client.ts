@@ -24,7 +24,7 @@ import {
   type RequestOptions,
   type WatchOptions,
 } from "@sagong/client";
-import type { Faults } from "./faults.js";
+import type { Faults } from "./faults.ts";
 
 export interface RecordedWrite {
   readonly verb: string;

@@ -1,10 +1,10 @@
 /** A process of the simulated operator. It can crash at any moment, and leaves nothing behind. */
 import { type Clock, createLogger, type Random, type Timer } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import type { Controller } from "../controller/controller.js";
-import { type RunningControllers, startControllers } from "../run/start-controllers.js";
-import type { Faults } from "./faults.js";
-import { FaultyClient, type RecordedWrite } from "./faulty-client.js";
+import type { Controller } from "../controller/controller.ts";
+import { type RunningControllers, startControllers } from "../run/start-controllers.ts";
+import type { Faults } from "./faults.ts";
+import { FaultyClient, type RecordedWrite } from "./faulty-client.ts";
 
 export interface OperatorProcessOptions {
   readonly controllers: readonly Controller[];

@@ -1,8 +1,8 @@
 /** The simulator accepts a correct operator, and finds typical mistakes. */
 import { randomUUID } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { controller, type ControllerOptions, type Instance, kind } from "../index.js";
-import { simulate, SimulationError } from "./simulate.js";
+import { controller, type ControllerOptions, type Instance, kind } from "../index.ts";
+import { simulate, SimulationError } from "./simulate.ts";
 
 const Site = kind({ group: "example.com", version: "v1", kind: "Site", spec: { title: "string" } });
 type Site = Instance<typeof Site>;

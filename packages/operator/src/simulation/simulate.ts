@@ -13,11 +13,11 @@ import { keyText, type KubeObject } from "@sagong/api";
 import { changedFields, fieldChangeText } from "@sagong/api/patch";
 import { randomBelow } from "@sagong/base";
 import { advanceClock } from "@sagong/insight/fork";
-import type { Controller } from "../controller/controller.js";
-import { errorWithCauses } from "../controller/error-with-causes.js";
-import { type ClusterState, findStateDifferences, isGenerated, stateOf } from "./cluster-state.js";
-import type { RecordedWrite } from "./faulty-client.js";
-import { SimulatedWorld } from "./simulated-world.js";
+import type { Controller } from "../controller/controller.ts";
+import { errorWithCauses } from "../controller/error-with-causes.ts";
+import { type ClusterState, findStateDifferences, isGenerated, stateOf } from "./cluster-state.ts";
+import type { RecordedWrite } from "./faulty-client.ts";
+import { SimulatedWorld } from "./simulated-world.ts";
 
 /** Options of `simulate()`. */
 export interface SimulateOptions {

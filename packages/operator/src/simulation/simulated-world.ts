@@ -11,14 +11,14 @@ import {
 } from "@sagong/api";
 import { type Random, seededRandom } from "@sagong/base";
 import { ClusterFork } from "@sagong/insight/fork";
-import type { Controller } from "../controller/controller.js";
-import { resourceOf } from "../controller/owned-kinds.js";
-import { watchesOf } from "../controller/watch.js";
-import type { Kind } from "../kind/kind.js";
-import { type ClusterState, stateOf } from "./cluster-state.js";
-import { Faults } from "./faults.js";
-import type { RecordedWrite } from "./faulty-client.js";
-import { OperatorProcess } from "./operator-process.js";
+import type { Controller } from "../controller/controller.ts";
+import { resourceOf } from "../controller/owned-kinds.ts";
+import { watchesOf } from "../controller/watch.ts";
+import type { Kind } from "../kind/kind.ts";
+import { type ClusterState, stateOf } from "./cluster-state.ts";
+import { Faults } from "./faults.ts";
+import type { RecordedWrite } from "./faulty-client.ts";
+import { OperatorProcess } from "./operator-process.ts";
 
 export class SimulatedWorld {
   readonly fork: ClusterFork;

@@ -1,6 +1,6 @@
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
 import { expect, it } from "vitest";
-import { writeTypes } from "./write-types.js";
+import { writeTypes } from "./write-types.ts";
 
 const DEFINITION = {
   metadata: { name: "widgets.example.com" },

@@ -1,8 +1,8 @@
 /** Answers admission requests with a controller's `validate` and `mutate` functions. */
 import type { KubeObject } from "@sagong/api";
 import { equalTrees, type Tree, writeJson } from "@sagong/api/codec";
-import type { Controller } from "../controller/controller.js";
-import { errorWithCauses } from "../controller/error-with-causes.js";
+import type { Controller } from "../controller/controller.ts";
+import { errorWithCauses } from "../controller/error-with-causes.ts";
 
 /** The fields of admission.k8s.io/v1 AdmissionRequest that are used here. */
 export interface AdmissionRequest {

@@ -8,10 +8,10 @@ import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
 import { type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { ListenAddress, ListeningServer } from "@sagong/client/controller";
-import type { Controller } from "../controller/controller.js";
-import { ensureCertificates, type WebhookCertificates } from "./webhook-certificates.js";
-import { MUTATING, VALIDATING, webhooksOf } from "./webhook-configurations.js";
-import { serveWebhooks, type WebhookServer } from "./webhook-server.js";
+import type { Controller } from "../controller/controller.ts";
+import { ensureCertificates, type WebhookCertificates } from "./webhook-certificates.ts";
+import { MUTATING, VALIDATING, webhooksOf } from "./webhook-configurations.ts";
+import { serveWebhooks, type WebhookServer } from "./webhook-server.ts";
 
 export interface WebhookAddress extends ListenAddress {
   /** Namespace of the pods. */

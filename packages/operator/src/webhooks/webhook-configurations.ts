@@ -6,7 +6,7 @@ import type {
   WebhookClientConfig,
 } from "@sagong/api/gen/admissionregistration-v1";
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
-import type { Controller } from "../controller/controller.js";
+import type { Controller } from "../controller/controller.ts";
 
 const GROUP = "admissionregistration.k8s.io";
 

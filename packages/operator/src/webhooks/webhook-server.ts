@@ -6,14 +6,14 @@ import { readJson, writeJson } from "@sagong/api/codec";
 import { errorText, isRecord, limitJsonDepth, type Logger } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import { listen, type ListenAddress, type ListeningServer } from "@sagong/client/controller";
-import type { Controller } from "../controller/controller.js";
-import { errorWithCauses } from "../controller/error-with-causes.js";
+import type { Controller } from "../controller/controller.ts";
+import { errorWithCauses } from "../controller/error-with-causes.ts";
 import {
   type AdmissionRequest,
   type Review,
   reviewContent,
   reviewValidity,
-} from "./review-object.js";
+} from "./review-object.ts";
 
 export interface WebhookServerOptions extends ListenAddress {
   readonly tls: { readonly cert: string; readonly key: string };

@@ -9,15 +9,15 @@ import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
-import { controller, type Instance, kind } from "../index.js";
-import { runWebhooks } from "./run-webhooks.js";
-import { ensureCertificates } from "./webhook-certificates.js";
+import { controller, type Instance, kind } from "../index.ts";
+import { runWebhooks } from "./run-webhooks.ts";
+import { ensureCertificates } from "./webhook-certificates.ts";
 import {
   definitionOf,
   MUTATING,
   VALIDATING,
   webhookConfigurations,
-} from "./webhook-configurations.js";
+} from "./webhook-configurations.ts";
 
 const Site = kind({
   group: "example.com",

@@ -1,4 +1,4 @@
 /** The release archive, with Node inside. */
-export { type ArchiveNode, inspectNode } from "./inspect-node.js";
-export { findOwnProgram, programFiles } from "./program-files.js";
-export { NODE_PACKAGES_FILE, writeArchive } from "./write-archive.js";
+export { type ArchiveNode, inspectNode } from "./inspect-node.ts";
+export { findOwnProgram, programFiles } from "./program-files.ts";
+export { NODE_PACKAGES_FILE, writeArchive } from "./write-archive.ts";

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { inspectNode } from "./inspect-node.js";
+import { inspectNode } from "./inspect-node.ts";
 
 const OTHER = process.arch === "x64" ? { arch: "arm64", code: 183 } : { arch: "x64", code: 62 };
 const [HEADERS, DYNAMIC, NAMES, ADDRESS] = [64, 256, 512, 0x40_00_00];

@@ -7,7 +7,7 @@ import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { NODE_MAJOR_MIN } from "@sagong/base";
 import { IS_LINUX } from "@sagong/base/real";
-import { readElf } from "./read-elf.js";
+import { readElf } from "./read-elf.ts";
 
 /** glibc and GCC's runtime. Even a minimal Debian installation has these libraries. */
 const BARE_LIBRARY = /^(?:lib(?:c|m|dl|pthread|rt|gcc_s|stdc\+\+)|ld-linux[-\w]*)\.so\.\d+$/;

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { programFiles } from "./program-files.js";
+import { programFiles } from "./program-files.ts";
 
 /** Returns the source paths that are copied from an installation of `app` with these files. */
 function copiedPaths(

@@ -10,7 +10,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { writeArchive } from "./write-archive.js";
+import { writeArchive } from "./write-archive.ts";
 
 async function pack(mode: number, seconds: number): Promise<Buffer> {
   const folder = mkdtempSync(join(tmpdir(), "sagong-archive-"));

@@ -28,8 +28,8 @@ import { fileURLToPath } from "node:url";
 import { constants, createGzip } from "node:zlib";
 import { SAGONG_VERSION } from "@sagong/base";
 import { TAR_END, tarHeader, tarPadding } from "@sagong/node/images";
-import type { ArchiveNode } from "./inspect-node.js";
-import { ancestors, programFiles, type ProgramLocation } from "./program-files.js";
+import type { ArchiveNode } from "./inspect-node.ts";
+import { ancestors, programFiles, type ProgramLocation } from "./program-files.ts";
 
 export interface ArchiveOptions {
   readonly node: ArchiveNode;

@@ -3,8 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import type { ClusterRecord } from "../layout/cluster-record.js";
-import { type BackupContents, readArchive, writeArchive } from "./backup-archive.js";
+import type { ClusterRecord } from "../layout/cluster-record.ts";
+import { type BackupContents, readArchive, writeArchive } from "./backup-archive.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-archive-"));
 afterAll(() => rmSync(dir, { recursive: true }));

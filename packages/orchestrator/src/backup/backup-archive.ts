@@ -16,9 +16,9 @@ import { errorText } from "@sagong/base";
 import { replaceFileDurably } from "@sagong/base/real";
 import type { SharedKeys } from "@sagong/client/pki";
 import { readTar, TAR_END, tarHeader, type TarItem, tarPadding } from "@sagong/node/images";
-import { type ClusterRecord, parseRecord } from "../layout/cluster-record.js";
-import type { KeptFlags } from "../layout/kept-flags.js";
-import { ClusterError } from "../layout/options.js";
+import { type ClusterRecord, parseRecord } from "../layout/cluster-record.ts";
+import type { KeptFlags } from "../layout/kept-flags.ts";
+import { ClusterError } from "../layout/options.ts";
 
 export interface BackupContents {
   readonly record: ClusterRecord;

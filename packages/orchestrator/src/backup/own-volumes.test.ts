@@ -14,7 +14,7 @@ import { LOCAL_PROVISIONER, PROVISIONED_BY } from "@sagong/api/types";
 import { ObjectCodec } from "@sagong/apiserver/storage";
 import type { StoreContents } from "@sagong/kv/backup";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { LocalVolumes } from "./own-volumes.js";
+import { LocalVolumes } from "./own-volumes.ts";
 
 const ROOT = "/registry/persistentvolumes/";
 const codec = new ObjectCodec();

@@ -21,7 +21,7 @@ import { LOCAL_PROVISIONER, nodeOfVolume, PROVISIONED_BY } from "@sagong/api/typ
 import { ObjectCodec, STORE_ROOT } from "@sagong/apiserver/storage";
 import type { FoundVersion, StoreContents } from "@sagong/kv/backup";
 import { volumeFolder } from "@sagong/node";
-import { missingFilesAdvice } from "./missing-files-advice.js";
+import { missingFilesAdvice } from "./missing-files-advice.ts";
 
 const VOLUMES = `${STORE_ROOT}/persistentvolumes/`;
 const SYSTEM_NAMESPACE = "/namespaces/kube-system";

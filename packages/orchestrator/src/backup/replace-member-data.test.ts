@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { writeRecord } from "../layout/cluster-record.js";
-import { lockDataDir } from "../layout/data-dir-lock.js";
-import { replaceMemberData } from "./replace-member-data.js";
+import { writeRecord } from "../layout/cluster-record.ts";
+import { lockDataDir } from "../layout/data-dir-lock.ts";
+import { replaceMemberData } from "./replace-member-data.ts";
 
 let dir: string;
 beforeEach(() => {

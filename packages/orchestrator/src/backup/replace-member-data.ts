@@ -9,15 +9,15 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { removeTree, renamePath, syncFolder } from "@sagong/base/real";
-import { lockDataDir } from "../layout/data-dir-lock.js";
-import { lastPortOffset } from "../layout/environment-file.js";
-import type { LocalVolumes } from "./own-volumes.js";
-import { clusterLayout, nodeFolder } from "../layout/layout.js";
-import { isNetworkChosen, readRecord, writeRecord } from "../layout/cluster-record.js";
-import type { NetworkRecord } from "../layout/network.js";
-import { restoredNetwork } from "../layout/network-of-store.js";
-import { ClusterError } from "../layout/options.js";
-import { storeArgs } from "../layout/component-commands.js";
+import { lockDataDir } from "../layout/data-dir-lock.ts";
+import { lastPortOffset } from "../layout/environment-file.ts";
+import type { LocalVolumes } from "./own-volumes.ts";
+import { clusterLayout, nodeFolder } from "../layout/layout.ts";
+import { isNetworkChosen, readRecord, writeRecord } from "../layout/cluster-record.ts";
+import type { NetworkRecord } from "../layout/network.ts";
+import { restoredNetwork } from "../layout/network-of-store.ts";
+import { ClusterError } from "../layout/options.ts";
+import { storeArgs } from "../layout/component-commands.ts";
 
 export interface MovedFolder {
   readonly from: string;
@@ -70,7 +70,7 @@ export async function replaceMemberData(
       for (const folder of folders) await removeTree(restoredFolder(folder));
     };
     await clear();
-    const { LocalVolumes } = await import("./own-volumes.js"); // Only needed here.
+    const { LocalVolumes } = await import("./own-volumes.ts"); // Only needed here.
     const ownVolumes = new LocalVolumes((nodeName) => nodeFolder(dataDir, nodeName), nowMs);
     let network: NetworkRecord | undefined;
     let volumes: readonly string[];

@@ -2,16 +2,16 @@
 import { rm } from "node:fs/promises";
 import { readSharedKeys } from "@sagong/client/pki";
 import { RpcError } from "@sagong/rpc";
-import { readRecord } from "../layout/cluster-record.js";
-import { isInUse } from "../layout/data-dir-lock.js";
-import { lastPortOffset } from "../layout/environment-file.js";
-import { readKeptFlags } from "../layout/kept-flags.js";
-import { type ClusterLayout, clusterLayout } from "../layout/layout.js";
-import { machineLayout } from "../layout/machine-layout.js";
-import { ClusterError } from "../layout/options.js";
-import { withStoreAdmin } from "../layout/store-administrator.js";
-import type { WaitDependencies } from "../step-dependencies.js";
-import { writeArchive } from "./backup-archive.js";
+import { readRecord } from "../layout/cluster-record.ts";
+import { isInUse } from "../layout/data-dir-lock.ts";
+import { lastPortOffset } from "../layout/environment-file.ts";
+import { readKeptFlags } from "../layout/kept-flags.ts";
+import { type ClusterLayout, clusterLayout } from "../layout/layout.ts";
+import { machineLayout } from "../layout/machine-layout.ts";
+import { ClusterError } from "../layout/options.ts";
+import { withStoreAdmin } from "../layout/store-administrator.ts";
+import type { WaitDependencies } from "../step-dependencies.ts";
+import { writeArchive } from "./backup-archive.ts";
 
 /** Timeouts for the store members on this machine. A busy member answers late. */
 const PATIENCE = { connectMs: 30_000, silenceMs: 30_000, answerMs: 30_000 };

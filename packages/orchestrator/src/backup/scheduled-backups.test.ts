@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { VirtualClock } from "@sagong/base";
 import { advanceClock } from "@sagong/insight/fork";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { startBackups } from "./scheduled-backups.js";
+import { startBackups } from "./scheduled-backups.ts";
 
 const HOUR_MS = 3_600_000;
 

@@ -12,8 +12,8 @@ import { mkdir, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, errorText, MetricsRegistry, sleep } from "@sagong/base";
 import { renamePath } from "@sagong/base/real";
-import { backupName, type BackupSchedule, backupsOf } from "../layout/backup-schedule.js";
-import { runBackupCommand } from "./run-backup-command.js";
+import { backupName, type BackupSchedule, backupsOf } from "../layout/backup-schedule.ts";
+import { runBackupCommand } from "./run-backup-command.ts";
 
 export interface ScheduledBackupsOptions {
   /** This machine's name, which is the prefix of the backup file names. */

@@ -1,6 +1,6 @@
 /** `sagong/client`: clients for any etcd v3 store and any Kubernetes API server. */
-export { connectStore, type ConnectStoreOptions } from "./store/connect-store.js";
-export type { CallOptions } from "./store/call-options.js";
+export { connectStore, type ConnectStoreOptions } from "./store/connect-store.ts";
+export type { CallOptions } from "./store/call-options.ts";
 export type {
   Listing,
   ListOptions,
@@ -10,43 +10,43 @@ export type {
   SortKey,
   StoreClient,
   WatchOptions,
-} from "./store/store-client.js";
-export { bytes, type Codec, json, text } from "./store/codec.js";
-export type { Entry } from "./store/entry.js";
-export type { KeyRange } from "./store/key-range.js";
-export type { Change, LostChanges, Watch } from "./store/watch.js";
-export { type Comparison, type Condition, key, type KeyConditions } from "./store/condition.js";
+} from "./store/store-client.ts";
+export { bytes, type Codec, json, text } from "./store/codec.ts";
+export type { Entry } from "./store/entry.ts";
+export type { KeyRange } from "./store/key-range.ts";
+export type { Change, LostChanges, Watch } from "./store/watch.ts";
+export { type Comparison, type Condition, key, type KeyConditions } from "./store/condition.ts";
 export type {
   Operation,
   OperationResult,
   OperationResults,
   Transaction,
   TransactionResult,
-} from "./store/transaction.js";
+} from "./store/transaction.ts";
 export {
   ConflictError,
   type Isolation,
   type SoftwareTransaction,
   type TransactOptions,
-} from "./store/software-transaction.js";
+} from "./store/software-transaction.ts";
 // Leases, and the locks and elections that use them
-export type { Lease } from "./store/lease.js";
-export type { Held, HoldOptions } from "./store/queue-place.js";
-export type { Lock } from "./store/lock.js";
-export type { Election, Leadership, ObserveOptions } from "./store/election.js";
+export type { Lease } from "./store/lease.ts";
+export type { Held, HoldOptions } from "./store/queue-place.ts";
+export type { Lock } from "./store/lock.ts";
+export type { Election, Leadership, ObserveOptions } from "./store/election.ts";
 // Administration
-export type { Alarm, Member, MemberStatus, StoreAdmin } from "./store/admin/store-admin.js";
-export type { Access, Grant, Users } from "./store/admin/users.js";
-export { connectCluster, type ConnectClusterOptions } from "./objects/connect-cluster.js";
-export type { ClusterClient, ResourceType } from "./objects/cluster-client.js";
+export type { Alarm, Member, MemberStatus, StoreAdmin } from "./store/admin/store-admin.ts";
+export type { Access, Grant, Users } from "./store/admin/users.ts";
+export { connectCluster, type ConnectClusterOptions } from "./objects/connect-cluster.ts";
+export type { ClusterClient, ResourceType } from "./objects/cluster-client.ts";
 export type {
   ObjectDeleteOptions,
   ObjectOptions,
   ObjectPatchOptions,
   ObjectWriteOptions,
   ResourceClient,
-} from "./objects/resource-client.js";
-export type { InformerOptions, LiveObjects, ObjectHandler, Selection } from "./objects/informer.js";
+} from "./objects/resource-client.ts";
+export type { InformerOptions, LiveObjects, ObjectHandler, Selection } from "./objects/informer.ts";
 export type {
   ApplyOptions,
   HistoryOptions,
@@ -58,7 +58,7 @@ export type {
   UndoOptions,
   UndoSinceOptions,
   UrlOptions,
-} from "../object-options.js";
+} from "../object-options.ts";
 export type {
   RecentChange,
   RecentChanges,

@@ -1,10 +1,10 @@
 /** The firewall of a control plane machine: its ports, and the store's members as its peers. */
 import { ClusterService, type EtcdClient, MemberListRequest } from "@sagong/kv/client";
-import type { ClusterLayout } from "../layout/layout.js";
-import { hostOfUrl, urlOf } from "../layout/machine-layout.js";
-import { CLIENT_PORT, portsOf, STORE_METRICS_PORT } from "../layout/ports.js";
-import { type StoreAccess, withStoreAdmin } from "../layout/store-administrator.js";
-import { Firewall, type FirewallDependencies } from "./firewall.js";
+import type { ClusterLayout } from "../layout/layout.ts";
+import { hostOfUrl, urlOf } from "../layout/machine-layout.ts";
+import { CLIENT_PORT, portsOf, STORE_METRICS_PORT } from "../layout/ports.ts";
+import { type StoreAccess, withStoreAdmin } from "../layout/store-administrator.ts";
+import { Firewall, type FirewallDependencies } from "./firewall.ts";
 
 const ANSWER_MS = 2_000;
 

@@ -7,7 +7,7 @@
  */
 import { VXLAN_PORT } from "@sagong/api/extensions";
 import { BRIDGE_PREFIX } from "@sagong/node/runtime";
-import { INGRESS_PORTS } from "../layout/ports.js";
+import { INGRESS_PORTS } from "../layout/ports.ts";
 
 export const FIREWALL_TABLE = "inet sagong-firewall";
 /** Removes the table, whether or not it exists. */

@@ -10,22 +10,22 @@ import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { Informer } from "@sagong/client/informer";
 import { Nftables } from "@sagong/network/nftables";
-import { ClusterError } from "../layout/options.js";
-import { FIREWALL_ALLOW, parseAllowedRanges } from "./allowed-ranges.js";
+import { ClusterError } from "../layout/options.ts";
+import { FIREWALL_ALLOW, parseAllowedRanges } from "./allowed-ranges.ts";
 import {
   type AdmittedSources,
   type ClosedDestinations,
   FIREWALL_REMOVAL,
   FIREWALL_TABLE,
   formatFirewallRules,
-} from "./firewall-rules.js";
+} from "./firewall-rules.ts";
 import {
   type KnownPeers,
   peersOfNodes,
   readKnownPeers,
   saveKnownPeers,
   toRanges,
-} from "./known-peers.js";
+} from "./known-peers.ts";
 
 export interface FirewallOptions extends Omit<ClosedDestinations, "ranges"> {
   readonly dataDir: string;

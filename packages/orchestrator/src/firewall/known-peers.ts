@@ -7,7 +7,7 @@ import { join } from "node:path";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { errorText, hasCode, type Logger } from "@sagong/base";
 import { replaceFileDurably } from "@sagong/base/real";
-import { parseAllowedRanges } from "./allowed-ranges.js";
+import { parseAllowedRanges } from "./allowed-ranges.ts";
 
 export interface KnownPeers {
   /** Addresses of the store's members. A member that joins has no node yet. */

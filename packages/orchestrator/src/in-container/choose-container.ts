@@ -1,5 +1,5 @@
-import { ClusterError } from "../layout/options.js";
-import { type EngineName, readContainerRecord } from "./container-record.js";
+import { ClusterError } from "../layout/options.ts";
+import { type EngineName, readContainerRecord } from "./container-record.ts";
 
 export interface ContainerFlags {
   readonly in?: EngineName;

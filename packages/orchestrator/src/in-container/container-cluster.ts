@@ -9,27 +9,27 @@ import { basename, dirname, join, resolve } from "node:path";
 import { IS_LINUX, replaceFile } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
 import { renewKubeconfig } from "@sagong/client/pki";
-import { isPortFree } from "../layout/check-ports.js";
-import { writeEnvironmentFile } from "../layout/environment-file.js";
-import type { ClusterLayout } from "../layout/layout.js";
-import { ClusterError } from "../layout/options.js";
+import { isPortFree } from "../layout/check-ports.ts";
+import { writeEnvironmentFile } from "../layout/environment-file.ts";
+import type { ClusterLayout } from "../layout/layout.ts";
+import { ClusterError } from "../layout/options.ts";
 import {
   claimDevFolder,
   recordUserFiles,
   removeOwnFiles,
   listUnexpectedEntries,
-} from "../layout/own-files.js";
-import type { Progress } from "../run/progress.js";
-import { BASE_IMAGE, type ContainerChoice } from "./choose-container.js";
+} from "../layout/own-files.ts";
+import type { Progress } from "../run/progress.ts";
+import { BASE_IMAGE, type ContainerChoice } from "./choose-container.ts";
 import {
   type ContainerRecord,
   type EngineName,
   readContainerRecord,
   writeContainerRecord,
-} from "./container-record.js";
-import { Engine, type EngineCall } from "./engine.js";
-import { ensureNodeImage } from "./node-image.js";
-import type { ClusterAccess } from "./node-messages.js";
+} from "./container-record.ts";
+import { Engine, type EngineCall } from "./engine.ts";
+import { ensureNodeImage } from "./node-image.ts";
+import type { ClusterAccess } from "./node-messages.ts";
 import {
   canShare,
   clusterPorts,
@@ -37,7 +37,7 @@ import {
   LABEL,
   runArguments,
   sharedFolders,
-} from "./run-arguments.js";
+} from "./run-arguments.ts";
 
 export interface ContainerStartOptions extends Omit<ContainerChoice, "engine"> {
   readonly members: number;

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { replaceFile } from "@sagong/base/real";
-import { ClusterError } from "../layout/options.js";
+import { ClusterError } from "../layout/options.ts";
 
 export const ENGINES = ["docker", "podman"] as const;
 export type EngineName = (typeof ENGINES)[number];

@@ -4,8 +4,8 @@ import { pipeline } from "node:stream/promises";
 import { hasCode } from "@sagong/base";
 import { IS_WINDOWS } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
-import { ClusterError } from "../layout/options.js";
-import type { EngineName } from "./container-record.js";
+import { ClusterError } from "../layout/options.ts";
+import type { EngineName } from "./container-record.ts";
 
 export interface EngineCall {
   /**

@@ -5,15 +5,15 @@ export {
   type ContainerChoice,
   type ContainerFlags,
   requirePodNetwork,
-} from "./choose-container.js";
+} from "./choose-container.ts";
 export {
   ContainerCluster,
   type ContainerContext,
   isContainerRunning,
-} from "./container-cluster.js";
-export { ENGINES, readContainerRecord } from "./container-record.js";
-export type { ClusterAccess } from "./node-messages.js";
-export { offerContainer } from "./offer-container.js";
-export { openRelays, readContainerNetwork, userAddressFilter } from "./port-relay.js";
-export { clusterPorts, containerLayout, INNER_DATA_DIR } from "./run-arguments.js";
-export { shareImage, shareWithCluster } from "./share-image.js";
+} from "./container-cluster.ts";
+export { ENGINES, readContainerRecord } from "./container-record.ts";
+export type { ClusterAccess } from "./node-messages.ts";
+export { offerContainer } from "./offer-container.ts";
+export { openRelays, readContainerNetwork, userAddressFilter } from "./port-relay.ts";
+export { clusterPorts, containerLayout, INNER_DATA_DIR } from "./run-arguments.ts";
+export { shareImage, shareWithCluster } from "./share-image.ts";

@@ -9,10 +9,10 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { NODE_MAJOR_MIN, SAGONG_VERSION } from "@sagong/base";
 import { removeTreeSync } from "@sagong/base/real";
-import { copyFiles, findOwnProgram, programFiles } from "../archive/program-files.js";
-import type { Progress } from "../run/progress.js";
-import type { Engine } from "./engine.js";
-import { DATA_VOLUME, LABEL, PROGRAM_FOLDER } from "./run-arguments.js";
+import { copyFiles, findOwnProgram, programFiles } from "../archive/program-files.ts";
+import type { Progress } from "../run/progress.ts";
+import type { Engine } from "./engine.ts";
+import { DATA_VOLUME, LABEL, PROGRAM_FOLDER } from "./run-arguments.ts";
 
 /**
  * Installs the tools that a node needs. No network is needed if the base image already has them

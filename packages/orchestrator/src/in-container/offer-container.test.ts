@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import type { Io } from "@sagong/base/terminal";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { type ContainerOffer, offerContainer } from "./offer-container.js";
+import { type ContainerOffer, offerContainer } from "./offer-container.ts";
 
 const MACOS = { obstacle: "it needs Linux", isNew: true };
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { userAddressFilter } from "./port-relay.js";
+import { userAddressFilter } from "./port-relay.ts";
 
 it("userAddressFilter() accepts the engine's port forwarding, but not pods or other containers", () => {
   const isOfUser = userAddressFilter({

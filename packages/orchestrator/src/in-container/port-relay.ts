@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { BlockList, connect, createServer, type Socket } from "node:net";
 import { endianness, networkInterfaces } from "node:os";
-import { HOST } from "../layout/layout.js";
-import type { ClusterPort } from "./run-arguments.js";
+import { HOST } from "../layout/layout.ts";
+import type { ClusterPort } from "./run-arguments.ts";
 
 export interface ContainerNetwork {
   /** IPv4 addresses of the container with their prefix lengths, such as `172.17.0.2/16`. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { canShare, containerLayout, runArguments, sharedFolders } from "./run-arguments.js";
+import { canShare, containerLayout, runArguments, sharedFolders } from "./run-arguments.ts";
 
 describe("runArguments()", () => {
   it("maps Windows folders to Linux paths", () => {

@@ -5,8 +5,8 @@
  * forward to its outer address, so each published port has a relay (port-relay.ts).
  */
 import { browserPortOf } from "@sagong/base";
-import { type ClusterLayout, clusterLayout, HOST } from "../layout/layout.js";
-import { podNetwork } from "../layout/network.js";
+import { type ClusterLayout, clusterLayout, HOST } from "../layout/layout.ts";
+import { podNetwork } from "../layout/network.ts";
 
 /**
  * Mount path of the data volume. Images are stored there too, because overlayfs does not work on

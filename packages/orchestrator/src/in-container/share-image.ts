@@ -1,8 +1,8 @@
 import { type Clock, errorText } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { type ImageStore, type NamedImage, saveArchive } from "@sagong/node/images";
-import { Progress } from "../run/progress.js";
-import { ContainerCluster } from "./container-cluster.js";
+import { Progress } from "../run/progress.ts";
+import { ContainerCluster } from "./container-cluster.ts";
 
 /** Copies a local image to the cluster's container, unless the container already has the image. */
 export async function shareImage(

@@ -6,18 +6,18 @@ import type { ObjectClient } from "@sagong/client";
 import { startDeadline } from "@sagong/client/objects";
 import { type BootstrapToken, type KeyPair, parseBootstrapToken } from "@sagong/client/pki";
 import { type Kubeconfig, RestConnection, RestObjectClient } from "@sagong/client/rest";
-import type { WaitDependencies } from "../step-dependencies.js";
-import type { ClusterInfo } from "./cluster-info.js";
+import type { WaitDependencies } from "../step-dependencies.ts";
+import type { ClusterInfo } from "./cluster-info.ts";
 import {
   type ClusterSettings,
   HOST_NETWORK,
   KUBEADM_CONFIG,
   KUBELET_CONFIG,
   readSettings,
-} from "./cluster-settings.js";
-import { discoverCluster } from "./discover-cluster.js";
-import { JoinError } from "./join-error.js";
-import { findOwnAddress } from "./own-address.js";
+} from "./cluster-settings.ts";
+import { discoverCluster } from "./discover-cluster.ts";
+import { JoinError } from "./join-error.ts";
+import { findOwnAddress } from "./own-address.ts";
 
 const ANSWER_MS = 5_000;
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type ClusterSettings, readSettings, toSettingsConfigMaps } from "./cluster-settings.js";
+import { type ClusterSettings, readSettings, toSettingsConfigMaps } from "./cluster-settings.ts";
 
 const SETTINGS: ClusterSettings = {
   podIps: "10.244.0.0/16",

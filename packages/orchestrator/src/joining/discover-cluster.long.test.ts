@@ -8,8 +8,8 @@ import type { ConfigMap } from "@sagong/api/gen/core-v1";
 import { realClock } from "@sagong/base/real";
 import { clusterInfoSignature, openPki } from "@sagong/client/pki";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { caCertHash, toClusterInfoConfigMap } from "./cluster-info.js";
-import { discoverCluster, type DiscoveryOptions } from "./discover-cluster.js";
+import { caCertHash, toClusterInfoConfigMap } from "./cluster-info.ts";
+import { discoverCluster, type DiscoveryOptions } from "./discover-cluster.ts";
 
 const TOKEN = { id: "abcdef", secret: "0123456789abcdef" };
 const clock = realClock();

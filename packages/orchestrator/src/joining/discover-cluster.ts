@@ -11,16 +11,16 @@ import { type Clock, delay, errorText, hasCode, limitJsonDepth } from "@sagong/b
 import { startDeadline } from "@sagong/client/objects";
 import type { BootstrapToken } from "@sagong/client/pki";
 import { resourcePath } from "@sagong/client/rest";
-import { ADMISSION_ADVICE } from "../firewall/allowed-ranges.js";
-import type { WaitDependencies } from "../step-dependencies.js";
+import { ADMISSION_ADVICE } from "../firewall/allowed-ranges.ts";
+import type { WaitDependencies } from "../step-dependencies.ts";
 import {
   caCertHash,
   checkSignature,
   CLUSTER_INFO,
   type ClusterInfo,
   readClusterInfo,
-} from "./cluster-info.js";
-import { JoinError, UnreachableError } from "./join-error.js";
+} from "./cluster-info.ts";
+import { JoinError, UnreachableError } from "./join-error.ts";
 
 export interface DiscoveryOptions {
   /** Address of the API server: `host:port`. */

@@ -7,9 +7,9 @@ import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { openPki } from "@sagong/client/pki";
 import { expect, it } from "vitest";
-import { toClusterInfoConfigMap } from "./cluster-info.js";
-import { joinCluster, writeNodeKubeconfig } from "./join-cluster.js";
-import { readJoinedCluster, serversFileOf, writeJoinedCluster } from "./joined-cluster.js";
+import { toClusterInfoConfigMap } from "./cluster-info.ts";
+import { joinCluster, writeNodeKubeconfig } from "./join-cluster.ts";
+import { readJoinedCluster, serversFileOf, writeJoinedCluster } from "./joined-cluster.ts";
 
 it("joinCluster() forgets the other API servers if a node moves to a new endpoint", async () => {
   const dataDir = mkdtempSync(join(tmpdir(), "sagong-join-"));

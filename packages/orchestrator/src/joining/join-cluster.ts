@@ -7,11 +7,11 @@ import { randomUUID, X509Certificate } from "node:crypto";
 import { readFileSync, rmSync } from "node:fs";
 import { type KeyPair, writeKubeconfig } from "@sagong/client/pki";
 import { type Kubeconfig, loadKubeconfig } from "@sagong/client/rest";
-import type { StepDependencies, WaitDependencies } from "../step-dependencies.js";
-import { checkNodesEncrypt, withBootstrapToken } from "./bootstrap-client.js";
-import { caCertHash, type ClusterInfo } from "./cluster-info.js";
-import { discoverCluster } from "./discover-cluster.js";
-import { JoinError, UnreachableError } from "./join-error.js";
+import type { StepDependencies, WaitDependencies } from "../step-dependencies.ts";
+import { checkNodesEncrypt, withBootstrapToken } from "./bootstrap-client.ts";
+import { caCertHash, type ClusterInfo } from "./cluster-info.ts";
+import { discoverCluster } from "./discover-cluster.ts";
+import { JoinError, UnreachableError } from "./join-error.ts";
 import {
   kubeconfigOf,
   type JoinedCluster,
@@ -19,9 +19,9 @@ import {
   readJoinedCluster,
   serversFileOf,
   writeJoinedCluster,
-} from "./joined-cluster.js";
-import { findOwnAddress } from "./own-address.js";
-import { requestCertificate } from "./request-certificate.js";
+} from "./joined-cluster.ts";
+import { findOwnAddress } from "./own-address.ts";
+import { requestCertificate } from "./request-certificate.ts";
 
 export interface JoinOptions {
   /** host:port; required for the first join. */

@@ -6,15 +6,15 @@ import { isApiError } from "@sagong/api";
 import { type ControlPlaneSecrets, KEYS_PATH } from "@sagong/apiserver";
 import { createBoxRecipient, type SealedBox } from "@sagong/client/pki";
 import type { RestConnection } from "@sagong/client/rest";
-import type { StepDependencies } from "../step-dependencies.js";
+import type { StepDependencies } from "../step-dependencies.ts";
 import {
   type BootstrapOptions,
   checkNodesEncrypt,
   withBootstrapToken,
-} from "./bootstrap-client.js";
-import type { ClusterSettings } from "./cluster-settings.js";
-import { JoinError } from "./join-error.js";
-import { requestCertificate } from "./request-certificate.js";
+} from "./bootstrap-client.ts";
+import type { ClusterSettings } from "./cluster-settings.ts";
+import { JoinError } from "./join-error.ts";
+import { requestCertificate } from "./request-certificate.ts";
 
 export interface FoundControlPlane extends ControlPlaneSecrets {
   /** Address of this machine. */

@@ -8,8 +8,8 @@ import { join } from "node:path";
 import { errorText } from "@sagong/base";
 import { replaceFile } from "@sagong/base/real";
 import { type KeyPair, readPair } from "@sagong/client/pki";
-import type { ClusterSettings } from "./cluster-settings.js";
-import { JoinError } from "./join-error.js";
+import type { ClusterSettings } from "./cluster-settings.ts";
+import { JoinError } from "./join-error.ts";
 
 export interface JoinedCluster {
   readonly format: 1;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { chooseLiveServer } from "./live-server.js";
+import { chooseLiveServer } from "./live-server.ts";
 
 const LIVE = ["https://10.0.0.2:6443", "https://[fd00::3]:6443"];
 

@@ -7,9 +7,9 @@ import { isIP } from "node:net";
 import { CONFIG_MAPS, ENDPOINT_SLICES, ifFound } from "@sagong/api";
 import type { ObjectClient } from "@sagong/client";
 import { API_SERVERS, serversOf } from "@sagong/network/balancer";
-import { CLUSTER_INFO, type ClusterInfo, readClusterInfo } from "./cluster-info.js";
-import { KUBEADM_CONFIG, KUBELET_CONFIG, readSettings } from "./cluster-settings.js";
-import { publishCluster } from "./publish-cluster.js";
+import { CLUSTER_INFO, type ClusterInfo, readClusterInfo } from "./cluster-info.ts";
+import { KUBEADM_CONFIG, KUBELET_CONFIG, readSettings } from "./cluster-settings.ts";
+import { publishCluster } from "./publish-cluster.ts";
 
 /**
  * Returns the published server. If the published server is a machine missing from `live`, returns a

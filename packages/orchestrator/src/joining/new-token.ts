@@ -6,7 +6,7 @@ import { randomInt } from "node:crypto";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { JOINING_CONTROL_PLANES, JOINING_NODES } from "@sagong/apiserver";
 import { BOOTSTRAP_NAMESPACE, BOOTSTRAP_TOKEN_TYPE, bootstrapSecretName } from "@sagong/client/pki";
-import { caCertHash, type ClusterInfo, endpointOf } from "./cluster-info.js";
+import { caCertHash, type ClusterInfo, endpointOf } from "./cluster-info.ts";
 
 export interface TokenOptions {
   /**

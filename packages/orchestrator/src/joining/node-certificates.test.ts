@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { VirtualClock } from "@sagong/base";
 import { openPki } from "@sagong/client/pki";
 import { expect, it, onTestFinished } from "vitest";
-import { writeServingPair } from "./joined-cluster.js";
-import { readServingCertificate } from "./node-certificates.js";
+import { writeServingPair } from "./joined-cluster.ts";
+import { readServingCertificate } from "./node-certificates.ts";
 
 it("readServingCertificate() ignores an empty certificate or key file, so a new pair is requested", async () => {
   const dir = mkdtempSync(join(tmpdir(), "sagong-serving-"));

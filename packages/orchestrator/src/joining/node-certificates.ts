@@ -8,11 +8,11 @@ import { type Clock, delay, type Logger, type Random } from "@sagong/base";
 import { currentCertificate, type ObjectClient, type ServingKeyPair } from "@sagong/client";
 import { isMatchingPair, type KeyPair } from "@sagong/client/pki";
 import type { NodeAgent } from "@sagong/node";
-import { findRenewedCa, type JoinedNode, readConfig, writeNodeKubeconfig } from "./join-cluster.js";
-import { UnreachableError } from "./join-error.js";
-import { kubeconfigOf, readServingPair, writeServingPair } from "./joined-cluster.js";
-import { runRenewalLoop } from "./renew-certificate.js";
-import { requestCertificate } from "./request-certificate.js";
+import { findRenewedCa, type JoinedNode, readConfig, writeNodeKubeconfig } from "./join-cluster.ts";
+import { UnreachableError } from "./join-error.ts";
+import { kubeconfigOf, readServingPair, writeServingPair } from "./joined-cluster.ts";
+import { runRenewalLoop } from "./renew-certificate.ts";
+import { requestCertificate } from "./request-certificate.ts";
 
 export interface CertificateDependencies {
   readonly agent: Pick<NodeAgent, "renewCertificate">;

@@ -6,8 +6,8 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { errorText } from "@sagong/base";
 import { startDeadline } from "@sagong/client/objects";
-import type { WaitDependencies } from "../step-dependencies.js";
-import { UnreachableError } from "./join-error.js";
+import type { WaitDependencies } from "../step-dependencies.ts";
+import { UnreachableError } from "./join-error.ts";
 
 const CONNECT_MS = 5_000;
 

@@ -10,8 +10,8 @@ import {
   endpointOf,
   readClusterInfo,
   toClusterInfoConfigMap,
-} from "./cluster-info.js";
-import { type ClusterSettings, toSettingsConfigMaps } from "./cluster-settings.js";
+} from "./cluster-info.ts";
+import { type ClusterSettings, toSettingsConfigMaps } from "./cluster-settings.ts";
 
 /** Keeps data that other components have added to the config maps, such as signatures. */
 export async function publishCluster(

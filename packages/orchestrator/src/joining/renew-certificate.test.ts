@@ -11,7 +11,7 @@ import {
 } from "@sagong/client/pki";
 import { advanceClock } from "@sagong/insight/fork";
 import { afterAll, expect, it, vi } from "vitest";
-import { runRenewalLoop } from "./renew-certificate.js";
+import { runRenewalLoop } from "./renew-certificate.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-keep-"));
 afterAll(() => rmSync(dir, { recursive: true }));

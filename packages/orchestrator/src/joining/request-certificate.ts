@@ -5,8 +5,8 @@ import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1"
 import { delay } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { type KeyPair, writeCertificateRequest } from "@sagong/client/pki";
-import type { StepDependencies } from "../step-dependencies.js";
-import { JoinError } from "./join-error.js";
+import type { StepDependencies } from "../step-dependencies.ts";
+import { JoinError } from "./join-error.ts";
 
 export interface RequestedCertificate {
   readonly nodeName: string;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { backupName, backupsOf, readSchedule } from "./backup-schedule.js";
+import { backupName, backupsOf, readSchedule } from "./backup-schedule.ts";
 
 it("backupsOf() lists only the backups of one machine, newest first", () => {
   const times = [20, 22, 21].map((day) => Date.UTC(2026, 11, day, 1, 2, 3));

@@ -4,11 +4,11 @@
  * `--refill-members`.
  */
 import { formatCount } from "@sagong/base";
-import type { ClusterRecord } from "./cluster-record.js";
-import { describeLoss, findMembersWithoutData, restoreIdentities } from "./lost-members.js";
-import type { MachineRecord } from "./machine-record.js";
-import { legacyNetwork, type NetworkKind } from "./network.js";
-import { ClusterError, type ClusterOptions } from "./options.js";
+import type { ClusterRecord } from "./cluster-record.ts";
+import { describeLoss, findMembersWithoutData, restoreIdentities } from "./lost-members.ts";
+import type { MachineRecord } from "./machine-record.ts";
+import { legacyNetwork, type NetworkKind } from "./network.ts";
+import { ClusterError, type ClusterOptions } from "./options.ts";
 
 /** The properties with which a cluster claims a folder. */
 export type DataDirClaim = Pick<ClusterOptions, "dataDir" | "members" | "refillMembers"> & {

@@ -2,7 +2,7 @@
 import { EmulatedVersionError, RuntimeConfigError, servedKinds } from "@sagong/api";
 import { errorText } from "@sagong/base";
 import { loadSchedulerConfiguration } from "@sagong/scheduler/config";
-import { ClusterError, type ClusterOptions } from "./options.js";
+import { ClusterError, type ClusterOptions } from "./options.ts";
 
 /** Throws `ClusterError` naming the flag, its value and what was expected. */
 export function checkComponentOptions({

@@ -1,8 +1,8 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { expect, it } from "vitest";
-import { checkPorts } from "./check-ports.js";
-import { HOST, temporaryLayout } from "./layout.js";
+import { checkPorts } from "./check-ports.ts";
+import { HOST, temporaryLayout } from "./layout.ts";
 
 it("checkPorts() detects a port that is in use only for UDP", async () => {
   const socket = createSocket("udp4");

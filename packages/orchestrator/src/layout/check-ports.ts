@@ -2,10 +2,10 @@
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 import { browserPortOf, hasCode } from "@sagong/base";
-import { addressOnMachine, type ClusterLayout, clusterLayout, HOST } from "./layout.js";
-import { portsOf, type PortUse } from "./ports.js";
-import { hostNetwork } from "./network.js";
-import { ClusterError } from "./options.js";
+import { addressOnMachine, type ClusterLayout, clusterLayout, HOST } from "./layout.ts";
+import { portsOf, type PortUse } from "./ports.ts";
+import { hostNetwork } from "./network.ts";
+import { ClusterError } from "./options.ts";
 
 /** Rejects with `ClusterError` naming every port that is in use. */
 export async function checkPorts(layout: ClusterLayout): Promise<void> {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { chooseNodes } from "./choose-nodes.js";
+import { chooseNodes } from "./choose-nodes.ts";
 
 it("chooseNodes() gives a cluster one real node by default, and a simulated one on Windows", () => {
   expect(chooseNodes(undefined, undefined, false)).toEqual({ nodes: 1 });

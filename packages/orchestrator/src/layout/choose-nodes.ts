@@ -1,5 +1,5 @@
 import { IS_WINDOWS } from "@sagong/base/real";
-import { ClusterError, type ClusterOptions } from "./options.js";
+import { ClusterError, type ClusterOptions } from "./options.ts";
 
 /** Pods need a shell, signals and process groups. */
 export const PODS_NEED_WSL = "real pods need Linux, which `wsl --install` adds to Windows";

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { expect, it } from "vitest";
-import { claimAddresses } from "./claim-addresses.js";
-import { claimDataDir } from "./claim-data-dir.js";
-import { recordedNetwork, recordSuccessfulStart } from "./cluster-record.js";
+import { claimAddresses } from "./claim-addresses.ts";
+import { claimDataDir } from "./claim-data-dir.ts";
+import { recordedNetwork, recordSuccessfulStart } from "./cluster-record.ts";
 
 // An offset that no other test uses, because the addresses belong to the whole machine.
 const OFFSET = 61_537;

@@ -8,9 +8,9 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { hasCode } from "@sagong/base";
 import { envWithToolPath } from "@sagong/base/real";
-import { readRecord, writeRecord } from "./cluster-record.js";
-import { hostNetwork, type NetworkRecord, OCTETS, podNetwork } from "./network.js";
-import { ClusterError } from "./options.js";
+import { readRecord, writeRecord } from "./cluster-record.ts";
+import { hostNetwork, type NetworkRecord, OCTETS, podNetwork } from "./network.ts";
+import { ClusterError } from "./options.ts";
 
 const PORT = 64_127;
 /** One loopback subnet per kind of network. The last octet of an address identifies the range. */

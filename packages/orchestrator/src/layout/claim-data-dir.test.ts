@@ -1,10 +1,10 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { claimDataDir } from "./claim-data-dir.js";
-import { recordedNetwork, readNodeCount } from "./cluster-record.js";
-import { recordSuccessfulStart } from "./cluster-record.js";
-import { podNetwork } from "./network.js";
+import { claimDataDir } from "./claim-data-dir.ts";
+import { recordedNetwork, readNodeCount } from "./cluster-record.ts";
+import { recordSuccessfulStart } from "./cluster-record.ts";
+import { podNetwork } from "./network.ts";
 
 let dataDir: string;
 const options = (members: number) => ({ dataDir, members });

@@ -6,12 +6,12 @@
 import { chmodSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { errorText } from "@sagong/base";
 import { makeFolders } from "@sagong/base/real";
-import { LOCK, lockDataDir } from "./data-dir-lock.js";
-import { checkClusterRecord, type DataDirClaim } from "./check-cluster-record.js";
-import { readRecord, writeRecord } from "./cluster-record.js";
-import { hostNetwork, type NetworkKind, type NetworkRecord, podNetwork } from "./network.js";
-import { ClusterError } from "./options.js";
-import { closeDevFolders, listUnexpectedEntries } from "./own-files.js";
+import { LOCK, lockDataDir } from "./data-dir-lock.ts";
+import { checkClusterRecord, type DataDirClaim } from "./check-cluster-record.ts";
+import { readRecord, writeRecord } from "./cluster-record.ts";
+import { hostNetwork, type NetworkKind, type NetworkRecord, podNetwork } from "./network.ts";
+import { ClusterError } from "./options.ts";
+import { closeDevFolders, listUnexpectedEntries } from "./own-files.ts";
 
 /** Excludes the folder, which contains private keys, from a surrounding Git repository. */
 const IGNORE = ".gitignore";

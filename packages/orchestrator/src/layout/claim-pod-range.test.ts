@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { claimPodRange, rangeOf } from "./claim-pod-range.js";
+import { claimPodRange, rangeOf } from "./claim-pod-range.ts";
 
 it("rangeOf() maps each port to a unique pod range, below the ranges of clusters with fixed ports", () => {
   const ports = Array.from({ length: 32_256 }, (_, i) => 33_280 + i);

@@ -6,7 +6,7 @@
  */
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server } from "node:net";
-import { HOST } from "./layout.js";
+import { HOST } from "./layout.ts";
 
 export interface PodRange {
   /** For example `127.1.2.128/25`. */

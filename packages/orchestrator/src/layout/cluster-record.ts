@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { isRecord } from "@sagong/base";
 import { renamePathSync } from "@sagong/base/real";
 import type { SimulatedNodeSettings } from "@sagong/controllers/simulated-nodes";
-import { type MachineRecord, readMachine } from "./machine-record.js";
-import { type NetworkRecord, readNetwork } from "./network.js";
-import { ClusterError, isNodeCount } from "./options.js";
-import { isSimulatedNodeSettings } from "./simulated-nodes.js";
+import { type MachineRecord, readMachine } from "./machine-record.ts";
+import { type NetworkRecord, readNetwork } from "./network.ts";
+import { ClusterError, isNodeCount } from "./options.ts";
+import { isSimulatedNodeSettings } from "./simulated-nodes.ts";
 
 /** The content of `cluster.json`: properties that later starts must keep or use as defaults. */
 export interface ClusterRecord {

@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { STORE_ROOT } from "@sagong/apiserver/storage";
 import { urlHost } from "@sagong/base";
 import { REVOCATIONS, STORE_CERTIFICATES } from "@sagong/client/pki";
-import { type ClusterLayout, HOST, type MemberLayout, type NodeLayout } from "./layout.js";
-import { proxyHealthPortOf } from "./ports.js";
+import { type ClusterLayout, HOST, type MemberLayout, type NodeLayout } from "./layout.ts";
+import { proxyHealthPortOf } from "./ports.ts";
 
 export interface ComponentProcess {
   readonly name: string;

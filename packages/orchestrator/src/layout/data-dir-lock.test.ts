@@ -12,7 +12,7 @@ import {
   markStopping,
   findStoppingProcess,
   waitForRelease,
-} from "./data-dir-lock.js";
+} from "./data-dir-lock.ts";
 
 let dataDir: string;
 beforeEach(() => {

@@ -11,8 +11,8 @@ import {
   type ProcessIdentity,
   renamePathSync,
 } from "@sagong/base/real";
-import type { WaitDependencies } from "../step-dependencies.js";
-import { ClusterError } from "./options.js";
+import type { WaitDependencies } from "../step-dependencies.ts";
+import { ClusterError } from "./options.ts";
 
 /** Name of the lock file, and prefix of its temporary files. */
 export const LOCK = "lock";

@@ -1,5 +1,5 @@
 import { hasCode } from "@sagong/base";
-import { ClusterError } from "./options.js";
+import { ClusterError } from "./options.ts";
 
 const SENTENCES: readonly (readonly [code: string, sentence: string])[] = [
   ["ENOSPC", "its disk is full; free some space, or choose another folder with --data-dir"],

@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { readEnvironmentFile, writeEnvironmentFile } from "./environment-file.js";
-import { clusterLayout } from "./layout.js";
+import { readEnvironmentFile, writeEnvironmentFile } from "./environment-file.ts";
+import { clusterLayout } from "./layout.ts";
 
 let folder: string;
 

@@ -5,8 +5,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { hasCode, shellQuoted } from "@sagong/base";
-import { type ClusterLayout } from "./layout.js";
-import { CLIENT_PORT } from "./ports.js";
+import { type ClusterLayout } from "./layout.ts";
+import { CLIENT_PORT } from "./ports.ts";
 
 const FILE = "env";
 /**

@@ -8,8 +8,8 @@ import { isDeepStrictEqual } from "node:util";
 import { errorText } from "@sagong/base";
 import { replaceFileDurably } from "@sagong/base/real";
 import type { HostProcessPolicy, RuntimeKind } from "@sagong/node/runtime";
-import { readMachineRecord } from "./cluster-record.js";
-import { ClusterError, type Protection, type ProxyMode } from "./options.js";
+import { readMachineRecord } from "./cluster-record.ts";
+import { ClusterError, type Protection, type ProxyMode } from "./options.ts";
 
 /** Parsed values, by the flag's name in camel case. */
 export interface KeptFlags extends Protection {

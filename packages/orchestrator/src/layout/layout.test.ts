@@ -1,9 +1,9 @@
 import { loadStoreConfig } from "@sagong/kv";
 import { describe, expect, it } from "vitest";
-import { clusterLayout } from "./layout.js";
-import { portsOf } from "./ports.js";
-import { hostNetwork } from "./network.js";
-import { componentsOf, processesOf, storeArgs } from "./component-commands.js";
+import { clusterLayout } from "./layout.ts";
+import { portsOf } from "./ports.ts";
+import { hostNetwork } from "./network.ts";
+import { componentsOf, processesOf, storeArgs } from "./component-commands.ts";
 
 const options = {
   dataDir: "/d",

@@ -14,9 +14,9 @@
 import { join } from "node:path";
 import type { RequestedRuntime } from "@sagong/node/runtime";
 import { DEFAULT_TRANSPORT, type Transport } from "@sagong/rpc";
-import { dnsServiceIp, legacyNetwork, loopbackOctet, podsReachServices } from "./network.js";
-import type { ClusterOptions, Protection, ProxyMode } from "./options.js";
-import { componentPorts, memberPorts, nodePort } from "./ports.js";
+import { dnsServiceIp, legacyNetwork, loopbackOctet, podsReachServices } from "./network.ts";
+import type { ClusterOptions, Protection, ProxyMode } from "./options.ts";
+import { componentPorts, memberPorts, nodePort } from "./ports.ts";
 
 export interface MemberLayout {
   readonly name: string;

@@ -5,7 +5,7 @@
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readRecord, recordPath } from "./cluster-record.js";
+import { readRecord, recordPath } from "./cluster-record.ts";
 
 export interface ClusterFolder {
   readonly dataDir: string;

@@ -1,6 +1,6 @@
 import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { describe, expect, it } from "vitest";
-import { findUnroutedRanges } from "./machine-address.js";
+import { findUnroutedRanges } from "./machine-address.ts";
 
 describe.skipIf(!canCreateNetworkNamespaces())("findUnroutedRanges()", () => {
   it("returns the ranges to which the machine has no route, for each IP family", async () => {

@@ -5,7 +5,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { networkInterfaces } from "node:os";
 import { envWithToolPath } from "@sagong/base/real";
-import { ClusterError } from "./options.js";
+import { ClusterError } from "./options.ts";
 
 /**
  * Returns `wanted` if this machine has that address. Default: the address of the default route.

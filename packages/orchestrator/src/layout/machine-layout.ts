@@ -4,10 +4,10 @@
  */
 import { join } from "node:path";
 import { hostAndPort } from "@sagong/base";
-import { type ClusterLayout, clusterLayout } from "./layout.js";
-import { CLIENT_PORT, PEER_PORT, STORE_METRICS_PORT } from "./ports.js";
-import type { MachineRecord } from "./machine-record.js";
-import type { NetworkRecord } from "./network.js";
+import { type ClusterLayout, clusterLayout } from "./layout.ts";
+import { CLIENT_PORT, PEER_PORT, STORE_METRICS_PORT } from "./ports.ts";
+import type { MachineRecord } from "./machine-record.ts";
+import type { NetworkRecord } from "./network.ts";
 
 export function machineLayout(
   dataDir: string,

@@ -1,6 +1,6 @@
 /** The machine's entry in the folder's record, if the control plane spans several machines. */
 import { isRecord } from "@sagong/base";
-import { type BackupSchedule, readSchedule } from "./backup-schedule.js";
+import { type BackupSchedule, readSchedule } from "./backup-schedule.ts";
 
 /** Machine settings that persist across starts. */
 export interface MachineSettings {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { hostNetwork, legacyNetwork, podNetwork } from "./network.js";
-import { networkOfStore, restoredNetwork } from "./network-of-store.js";
+import { hostNetwork, legacyNetwork, podNetwork } from "./network.ts";
+import { networkOfStore, restoredNetwork } from "./network-of-store.ts";
 
 const reservedIpKeys = (...ips: readonly string[]): readonly string[] =>
   ips.map((ip) => `/registry/ranges/serviceips/${ip}`);

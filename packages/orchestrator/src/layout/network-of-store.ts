@@ -10,8 +10,8 @@ import {
   type NetworkRecord,
   OCTETS,
   podNetwork,
-} from "./network.js";
-import { API_PORT } from "./ports.js";
+} from "./network.ts";
+import { API_PORT } from "./ports.ts";
 
 /** Prefix of the keys that reserve service addresses. */
 const RESERVED = "/registry/ranges/serviceips/";

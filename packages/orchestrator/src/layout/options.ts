@@ -2,8 +2,8 @@
 import type { SimulatedNodeSettings } from "@sagong/controllers/simulated-nodes";
 import type { RequestedRuntime } from "@sagong/node/runtime";
 import type { Transport } from "@sagong/rpc";
-import type { NetworkRecord } from "./network.js";
-import { simulatedNodesError } from "./simulated-nodes.js";
+import type { NetworkRecord } from "./network.ts";
+import { simulatedNodesError } from "./simulated-nodes.ts";
 
 /**
  * `userspace`: a process that listens at the services' addresses. `nftables`: the kernel's packet

@@ -14,8 +14,8 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { ClusterError } from "./options.js";
-import { removeFolder } from "./remove-folder.js";
+import { ClusterError } from "./options.ts";
+import { removeFolder } from "./remove-folder.ts";
 
 /**
  * `cluster`: created by `sagong start` or `sagong dev`. `machine`: belongs to a control plane

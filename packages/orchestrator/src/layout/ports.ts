@@ -2,7 +2,7 @@
  * Ports of a local cluster's components. `--port-offset` moves all of them, so that several clusters
  * can run on one machine. Pure.
  */
-import type { ClusterLayout } from "./layout.js";
+import type { ClusterLayout } from "./layout.ts";
 
 export const CLIENT_PORT = 2379;
 export const PEER_PORT = 2380;

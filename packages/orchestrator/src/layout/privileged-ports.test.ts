@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { privilegedPortCommand } from "./privileged-ports.js";
+import { privilegedPortCommand } from "./privileged-ports.ts";
 
 const commandFor = (first: string, rights: string) =>
   privilegedPortCommand((path) => (path.startsWith("/proc/sys/") ? first : `CapEff:\t${rights}\n`));

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { readRecord, writeRecord } from "./cluster-record.js";
-import { componentFlags } from "./component-commands.js";
-import { clusterLayout } from "./layout.js";
-import { applyPublicPorts } from "./public-ports.js";
+import { readRecord, writeRecord } from "./cluster-record.ts";
+import { componentFlags } from "./component-commands.ts";
+import { clusterLayout } from "./layout.ts";
+import { applyPublicPorts } from "./public-ports.ts";
 
 it("applyPublicPorts() follows the record until a flag changes it", async () => {
   const dataDir = mkdtempSync(join(tmpdir(), "public-ports-"));

@@ -1,10 +1,10 @@
 /** `--public-ports`: the ingress also answers at ports 80 and 443 of the machine. */
 import { networkInterfaces } from "node:os";
 import { hasCode } from "@sagong/base";
-import { isPortFree } from "./check-ports.js";
-import { readRecord, writeRecord } from "./cluster-record.js";
-import { type ClusterLayout, HOST } from "./layout.js";
-import { ClusterError } from "./options.js";
+import { isPortFree } from "./check-ports.ts";
+import { readRecord, writeRecord } from "./cluster-record.ts";
+import { type ClusterLayout, HOST } from "./layout.ts";
+import { ClusterError } from "./options.ts";
 
 /**
  * Adds the public ports to a layout, and records the choice for later starts. `wanted` is undefined

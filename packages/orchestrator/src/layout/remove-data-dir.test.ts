@@ -11,9 +11,9 @@ import {
 import { tmpdir } from "node:os";
 import { dirname } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { claimDataDir } from "./claim-data-dir.js";
-import { claimDevFolder, emptyDevFolder, recordUserFiles, removeOwnFiles } from "./own-files.js";
-import { removeDataDir } from "./remove-data-dir.js";
+import { claimDataDir } from "./claim-data-dir.ts";
+import { claimDevFolder, emptyDevFolder, recordUserFiles, removeOwnFiles } from "./own-files.ts";
+import { removeDataDir } from "./remove-data-dir.ts";
 
 let dir: string;
 let dataDir: string;

@@ -3,16 +3,16 @@ import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { IS_LINUX, mountsBelow, signalProcess } from "@sagong/base/real";
 import { findLeftoverContainers } from "@sagong/node/runtime";
-import { readRecord } from "./cluster-record.js";
-import { isInUse } from "./data-dir-lock.js";
-import { nodeFolder } from "./layout.js";
-import { ClusterError } from "./options.js";
+import { readRecord } from "./cluster-record.ts";
+import { isInUse } from "./data-dir-lock.ts";
+import { nodeFolder } from "./layout.ts";
+import { ClusterError } from "./options.ts";
 import {
   recordUserFiles,
   listOwnEntries,
   removeOwnFiles,
   listUnexpectedEntries,
-} from "./own-files.js";
+} from "./own-files.ts";
 
 /**
  * Deletes the data of a stopped single-machine cluster. Keeps files that Sagong did not create, and

@@ -7,10 +7,10 @@ import { linkSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { delay, hasCode } from "@sagong/base";
 import { identifyProcess, isSameProcess, type ProcessIdentity } from "@sagong/base/real";
-import type { WaitDependencies } from "../step-dependencies.js";
-import { makeDataDir } from "./claim-data-dir.js";
-import { clusterProcess, LOCK } from "./data-dir-lock.js";
-import { ClusterError } from "./options.js";
+import type { WaitDependencies } from "../step-dependencies.ts";
+import { makeDataDir } from "./claim-data-dir.ts";
+import { clusterProcess, LOCK } from "./data-dir-lock.ts";
+import { ClusterError } from "./options.ts";
 
 const POLL_MS = 50;
 const WAIT_MS_MAX = 5 * 60_000;

@@ -12,9 +12,9 @@ import {
   renewKubeconfig,
   writeKubeconfig,
 } from "@sagong/client/pki";
-import { componentKubeconfig, localKubeconfig } from "./component-commands.js";
-import { type ClusterLayout, HOST } from "./layout.js";
-import { localApiServerUrl } from "./machine-layout.js";
+import { componentKubeconfig, localKubeconfig } from "./component-commands.ts";
+import { type ClusterLayout, HOST } from "./layout.ts";
+import { localApiServerUrl } from "./machine-layout.ts";
 
 const CONTROL_PLANE = ["controller-manager", "scheduler", "dns", "ingress", "proxy"] as const;
 /**

@@ -1,8 +1,8 @@
 import type { Clock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { expect, it } from "vitest";
-import { awaitAddressChange, type WatchedAddresses } from "./address-watch.js";
-import { OWN_ADDRESS } from "../layout/network.js";
+import { awaitAddressChange, type WatchedAddresses } from "./address-watch.ts";
+import { OWN_ADDRESS } from "../layout/network.ts";
 
 const HOME = "198.51.100.7";
 

@@ -3,7 +3,7 @@
  * changes its network. Pods with their own networks reach DNS and the API server at that address.
  */
 import { type Clock, delay } from "@sagong/base";
-import { OWN_ADDRESS } from "../layout/network.js";
+import { OWN_ADDRESS } from "../layout/network.ts";
 
 export interface WatchedAddresses {
   /** The address that the cluster uses. */

@@ -4,15 +4,15 @@ import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import { streamLogger } from "@sagong/base/real";
 import { Nftables } from "@sagong/network/nftables";
-import { type AdmittedSources, formatClusterRules } from "../firewall/firewall-rules.js";
-import { Firewall } from "../firewall/firewall.js";
-import { toRanges } from "../firewall/known-peers.js";
-import { type ClusterLayout, HOST } from "../layout/layout.js";
-import { OWN_ADDRESS } from "../layout/network.js";
-import { connectAsAdmin } from "../layout/write-kubeconfigs.js";
-import { LogFile } from "../run/log-file.js";
-import type { BackgroundService, ClusterDependencies } from "../run/running-cluster.js";
-import { isClusterLink } from "./own-address.js";
+import { type AdmittedSources, formatClusterRules } from "../firewall/firewall-rules.ts";
+import { Firewall } from "../firewall/firewall.ts";
+import { toRanges } from "../firewall/known-peers.ts";
+import { type ClusterLayout, HOST } from "../layout/layout.ts";
+import { OWN_ADDRESS } from "../layout/network.ts";
+import { connectAsAdmin } from "../layout/write-kubeconfigs.ts";
+import { LogFile } from "../run/log-file.ts";
+import type { BackgroundService, ClusterDependencies } from "../run/running-cluster.ts";
+import { isClusterLink } from "./own-address.ts";
 
 /** Resolves when the table is in place. `close()` removes it, so call it after the pods have stopped. */
 export async function startClusterFirewall(

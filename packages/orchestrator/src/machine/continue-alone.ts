@@ -9,12 +9,12 @@ import {
   nodeMemberDisk,
   readRecordedIdentity,
 } from "@sagong/kv/backup";
-import { CLIENT_PORT } from "../layout/ports.js";
-import { readRecord, recordMachine } from "../layout/cluster-record.js";
-import { machineLayout } from "../layout/machine-layout.js";
-import { ClusterError } from "../layout/options.js";
-import { storeArgs } from "../layout/component-commands.js";
-import { findReachableMembers } from "./control-plane-admin.js";
+import { CLIENT_PORT } from "../layout/ports.ts";
+import { readRecord, recordMachine } from "../layout/cluster-record.ts";
+import { machineLayout } from "../layout/machine-layout.ts";
+import { ClusterError } from "../layout/options.ts";
+import { storeArgs } from "../layout/component-commands.ts";
+import { findReachableMembers } from "./control-plane-admin.ts";
 
 /**
  * The machine's store must be stopped. Rejects with `ClusterError` if another machine still

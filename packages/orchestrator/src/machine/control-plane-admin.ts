@@ -5,14 +5,14 @@ import { type Clock, delay } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { Member, StatusResponse, EtcdClient } from "@sagong/kv/client";
 import { readServers } from "@sagong/network/balancer";
-import { readMachineRecord, recordedNetwork } from "../layout/cluster-record.js";
-import type { ClusterLayout } from "../layout/layout.js";
-import { machineLayout } from "../layout/machine-layout.js";
-import { ClusterError } from "../layout/options.js";
-import { CLIENT_PORT } from "../layout/ports.js";
-import { connectStoreAdmin, type StoreAccess } from "../layout/store-administrator.js";
-import { connectAsAdmin } from "../layout/write-kubeconfigs.js";
-import type { WaitDependencies } from "../step-dependencies.js";
+import { readMachineRecord, recordedNetwork } from "../layout/cluster-record.ts";
+import type { ClusterLayout } from "../layout/layout.ts";
+import { machineLayout } from "../layout/machine-layout.ts";
+import { ClusterError } from "../layout/options.ts";
+import { CLIENT_PORT } from "../layout/ports.ts";
+import { connectStoreAdmin, type StoreAccess } from "../layout/store-administrator.ts";
+import { connectAsAdmin } from "../layout/write-kubeconfigs.ts";
+import type { WaitDependencies } from "../step-dependencies.ts";
 
 export interface ControlPlaneAdmin {
   /** Name of this machine. */

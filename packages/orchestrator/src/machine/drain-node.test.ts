@@ -3,7 +3,7 @@ import type { Node } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
 import { advanceClock, openMemoryCluster } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
-import { drainNode } from "./drain-node.js";
+import { drainNode } from "./drain-node.ts";
 
 const { signal } = new AbortController();
 const node = (status: "True" | "Unknown"): Node => ({

@@ -3,9 +3,9 @@ import { ifFound, isApiError, keyOf, keyText, NODES, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, isReady } from "@sagong/api/types";
 import type { ObjectClient } from "@sagong/client";
-import { ClusterError } from "../layout/options.js";
-import type { StepDependencies } from "../step-dependencies.js";
-import { waitUntil } from "./control-plane-admin.js";
+import { ClusterError } from "../layout/options.ts";
+import type { StepDependencies } from "../step-dependencies.ts";
+import { waitUntil } from "./control-plane-admin.ts";
 
 export interface DrainOptions {
   /** Name of the node. */

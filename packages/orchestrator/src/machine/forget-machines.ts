@@ -4,11 +4,11 @@
  */
 import { NODES, PODS } from "@sagong/api";
 import type { ObjectClient } from "@sagong/client";
-import type { StepDependencies } from "../step-dependencies.js";
-import { deletePod } from "./drain-node.js";
-import { describeStrandedClaims } from "./left-claims.js";
-import { CONTROL_PLANE_LABEL } from "./machine-messages.js";
-import { deregisterMachine } from "./remove-machine.js";
+import type { StepDependencies } from "../step-dependencies.ts";
+import { deletePod } from "./drain-node.ts";
+import { describeStrandedClaims } from "./left-claims.ts";
+import { CONTROL_PLANE_LABEL } from "./machine-messages.ts";
+import { deregisterMachine } from "./remove-machine.ts";
 
 /**
  * Keeps nodes that are not part of the control plane. Safe to repeat after an interruption, in

@@ -3,13 +3,13 @@
  * expiring token.
  */
 import { SECRETS } from "@sagong/api";
-import type { ClusterInfo } from "../joining/cluster-info.js";
-import { joinCommand, newBootstrapToken, tokenSecret } from "../joining/new-token.js";
-import type { ClusterLayout } from "../layout/layout.js";
-import { joinServerOf } from "../layout/machine-layout.js";
-import { connectAsAdmin } from "../layout/write-kubeconfigs.js";
-import type { WaitDependencies } from "../step-dependencies.js";
-import { waitUntil } from "./control-plane-admin.js";
+import type { ClusterInfo } from "../joining/cluster-info.ts";
+import { joinCommand, newBootstrapToken, tokenSecret } from "../joining/new-token.ts";
+import type { ClusterLayout } from "../layout/layout.ts";
+import { joinServerOf } from "../layout/machine-layout.ts";
+import { connectAsAdmin } from "../layout/write-kubeconfigs.ts";
+import type { WaitDependencies } from "../step-dependencies.ts";
+import { waitUntil } from "./control-plane-admin.ts";
 
 export interface JoinCommands {
   readonly controlPlane: string;

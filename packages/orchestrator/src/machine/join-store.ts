@@ -14,8 +14,8 @@ import {
   MemberUpdateRequest,
 } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
-import { ClusterError } from "../layout/options.js";
-import type { StepDependencies } from "../step-dependencies.js";
+import { ClusterError } from "../layout/options.ts";
+import type { StepDependencies } from "../step-dependencies.ts";
 
 const { memberAdd, memberPromote, memberUpdate } = ClusterService.methods;
 const RETRY_MS = 200;

@@ -3,7 +3,7 @@ import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { realClock } from "@sagong/base/real";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
-import { describeStrandedClaims } from "./left-claims.js";
+import { describeStrandedClaims } from "./left-claims.ts";
 
 const volumeOn = (node: string): PersistentVolume => ({
   metadata: { name: `data-on-${node}` },

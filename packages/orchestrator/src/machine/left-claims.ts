@@ -3,7 +3,7 @@ import { apiVersionOf, NODES, PERSISTENT_VOLUME_CLAIMS } from "@sagong/api";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
 import { type DataLoss, DataLossReader } from "@sagong/client/objects";
-import { ClusterError } from "../layout/options.js";
+import { ClusterError } from "../layout/options.ts";
 
 /** Maximum number of names in the sentence. */
 const NAMES_MAX = 10;

@@ -4,8 +4,8 @@ import { silentLogger, VirtualClock } from "@sagong/base";
 import { listen } from "@sagong/client/controller";
 import { RestConnection, RestObjectClient } from "@sagong/client/rest";
 import { expect, it, onTestFinished } from "vitest";
-import { NOTES } from "./machine-messages.js";
-import { MachineTasks } from "./machine-tasks.js";
+import { NOTES } from "./machine-messages.ts";
+import { MachineTasks } from "./machine-tasks.ts";
 
 it.each([
   { write: "its registration", annotations: {} },

@@ -6,7 +6,7 @@ import { CONFIG_MAPS, ifFound, isCertificateRevoked, NODES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import { ClusterError } from "../layout/options.js";
+import { ClusterError } from "../layout/options.ts";
 import {
   certificatesOf,
   CONTROL_PLANE_LABEL,
@@ -17,7 +17,7 @@ import {
   REMOVED_MACHINES,
   REVOKED_CERTIFICATES,
   wasRemoved,
-} from "./machine-messages.js";
+} from "./machine-messages.ts";
 
 export interface MachineTasksOptions {
   readonly nodeName: string;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { lostQuorumMessage } from "./majority-watch.js";
+import { lostQuorumMessage } from "./majority-watch.ts";
 
 it("lostQuorumMessage() names the missing machines, and says how to continue without them", () => {
   const members = ["a", "b", "c"].map((name, i) => ({

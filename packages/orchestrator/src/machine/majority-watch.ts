@@ -1,9 +1,9 @@
 /** Reports which machines the control plane waits for while its store has no leader. */
 import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import { ClusterService, type Member, MemberListRequest } from "@sagong/kv/client";
-import type { ClusterLayout } from "../layout/layout.js";
-import { connectStoreAdmin } from "../layout/store-administrator.js";
-import { findReachableMembers } from "./control-plane-admin.js";
+import type { ClusterLayout } from "../layout/layout.ts";
+import { connectStoreAdmin } from "../layout/store-administrator.ts";
+import { findReachableMembers } from "./control-plane-admin.ts";
 
 export interface MajorityWatchDependencies {
   readonly clock: Clock;

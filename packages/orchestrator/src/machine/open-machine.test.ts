@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { networkInterfaces, tmpdir } from "node:os";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { readMachineRecord, recordMachine } from "../layout/cluster-record.js";
-import type { ClusterLayout } from "../layout/layout.js";
-import { joinServerOf } from "../layout/machine-layout.js";
-import type { MachineSettings } from "../layout/machine-record.js";
-import { type FirstMachineOptions, type OpenedMachine, openMachine } from "./open-machine.js";
+import { readMachineRecord, recordMachine } from "../layout/cluster-record.ts";
+import type { ClusterLayout } from "../layout/layout.ts";
+import { joinServerOf } from "../layout/machine-layout.ts";
+import type { MachineSettings } from "../layout/machine-record.ts";
+import { type FirstMachineOptions, type OpenedMachine, openMachine } from "./open-machine.ts";
 
 /** An address at which other machines reach this one. Undefined on a machine without a network. */
 const address = Object.values(networkInterfaces())

@@ -11,23 +11,23 @@
 import { randomUUID } from "node:crypto";
 import type { Clock } from "@sagong/base";
 import { makeStoreCertificates, type SharedKeys, writeSharedKeys } from "@sagong/client/pki";
-import type { FoundControlPlane } from "../joining/join-control-plane.js";
-import { DAILY_BACKUPS } from "../layout/backup-schedule.js";
-import { checkPorts } from "../layout/check-ports.js";
-import { claimDataDir } from "../layout/claim-data-dir.js";
-import { readMachineRecord, recordedNetwork, recordMachine } from "../layout/cluster-record.js";
-import { isInUse, findStoppingProcess } from "../layout/data-dir-lock.js";
-import { type ClusterLayout, storeAddresses } from "../layout/layout.js";
-import { availableAddresses, hasAddress, machineAddress } from "../layout/machine-address.js";
-import { machineLayout, peerUrlOf } from "../layout/machine-layout.js";
-import type { MachineRecord, MachineSettings } from "../layout/machine-record.js";
-import { type NetworkRecord, podNetwork } from "../layout/network.js";
-import { ClusterError } from "../layout/options.js";
-import { withStoreAdmin } from "../layout/store-administrator.js";
-import type { MemberChange } from "../run/running-cluster.js";
-import type { StepDependencies } from "../step-dependencies.js";
-import { storeEndpoints } from "./control-plane-admin.js";
-import { addMember, moveMember, promoteMember } from "./join-store.js";
+import type { FoundControlPlane } from "../joining/join-control-plane.ts";
+import { DAILY_BACKUPS } from "../layout/backup-schedule.ts";
+import { checkPorts } from "../layout/check-ports.ts";
+import { claimDataDir } from "../layout/claim-data-dir.ts";
+import { readMachineRecord, recordedNetwork, recordMachine } from "../layout/cluster-record.ts";
+import { isInUse, findStoppingProcess } from "../layout/data-dir-lock.ts";
+import { type ClusterLayout, storeAddresses } from "../layout/layout.ts";
+import { availableAddresses, hasAddress, machineAddress } from "../layout/machine-address.ts";
+import { machineLayout, peerUrlOf } from "../layout/machine-layout.ts";
+import type { MachineRecord, MachineSettings } from "../layout/machine-record.ts";
+import { type NetworkRecord, podNetwork } from "../layout/network.ts";
+import { ClusterError } from "../layout/options.ts";
+import { withStoreAdmin } from "../layout/store-administrator.ts";
+import type { MemberChange } from "../run/running-cluster.ts";
+import type { StepDependencies } from "../step-dependencies.ts";
+import { storeEndpoints } from "./control-plane-admin.ts";
+import { addMember, moveMember, promoteMember } from "./join-store.ts";
 
 export interface MachineOptions extends MachineSettings {
   /** Absolute path. */
@@ -73,7 +73,7 @@ export async function openMachine(
   try {
     recordMachine(dataDir, { machine: { ...machine, ...settingsOf(wanted) } });
     if (forceNewCluster) {
-      const { continueAsSoleMember } = await import("./continue-alone.js"); // Rarely needed.
+      const { continueAsSoleMember } = await import("./continue-alone.ts"); // Rarely needed.
       await continueAsSoleMember(dataDir, dependencies);
     }
     return readOpenedMachine(dataDir, release, dependencies);

@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { BRIDGE_PREFIX } from "@sagong/node/runtime";
-import { OWN_ADDRESS } from "../layout/network.js";
+import { OWN_ADDRESS } from "../layout/network.ts";
 
 /** The kernel allows 15 characters in the name of an interface. */
 const MARK_LENGTH = 7;

@@ -4,8 +4,8 @@ import type { NodeSelectorTerm } from "@sagong/api/gen/core-v1";
 import { realClock } from "@sagong/base/real";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import { expect, it, onTestFinished } from "vitest";
-import type { ControlPlaneAdmin } from "./control-plane-admin.js";
-import { removeMachine } from "./remove-machine.js";
+import type { ControlPlaneAdmin } from "./control-plane-admin.ts";
+import { removeMachine } from "./remove-machine.ts";
 
 const ON_B = { operator: "In", values: ["b"] };
 const BY_NAME = { matchFields: [{ key: "metadata.name", ...ON_B }] };

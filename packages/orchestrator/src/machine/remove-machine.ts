@@ -11,29 +11,29 @@ import { isReady } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { ClusterService, isEtcdError, type Member, MemberRemoveRequest } from "@sagong/kv/client";
-import { publishLiveServer } from "../joining/live-server.js";
-import { mergeConfigMap } from "../joining/publish-cluster.js";
-import { ClusterError } from "../layout/options.js";
-import type { StepDependencies } from "../step-dependencies.js";
+import { publishLiveServer } from "../joining/live-server.ts";
+import { mergeConfigMap } from "../joining/publish-cluster.ts";
+import { ClusterError } from "../layout/options.ts";
+import type { StepDependencies } from "../step-dependencies.ts";
 import {
   type ControlPlaneAdmin,
   findUnhealthyMembers,
   SLOW_MOMENT_MS,
   waitUntil,
-} from "./control-plane-admin.js";
-import { drainNode } from "./drain-node.js";
+} from "./control-plane-admin.ts";
+import { drainNode } from "./drain-node.ts";
 import {
   describeOtherLosses,
   describeStrandedClaims,
   describeVolumesAtRisk,
-} from "./left-claims.js";
+} from "./left-claims.ts";
 import {
   certificatesOf,
   readMachineAnnotation,
   annotationsPatch,
   REMOVED_MACHINES,
   REVOKED_CERTIFICATES,
-} from "./machine-messages.js";
+} from "./machine-messages.ts";
 
 export interface RemovalOptions {
   readonly name: string;

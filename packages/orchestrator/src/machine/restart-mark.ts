@@ -6,10 +6,10 @@ import { LEASES, NODES } from "@sagong/api";
 import { SERVICE_RESTART } from "@sagong/api/extensions";
 import { errorText } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import type { ClusterLayout } from "../layout/layout.js";
-import { connectAsAdmin } from "../layout/write-kubeconfigs.js";
-import type { ClusterDependencies } from "../run/running-cluster.js";
-import { waitUntil } from "./control-plane-admin.js";
+import type { ClusterLayout } from "../layout/layout.ts";
+import { connectAsAdmin } from "../layout/write-kubeconfigs.ts";
+import type { ClusterDependencies } from "../run/running-cluster.ts";
+import { waitUntil } from "./control-plane-admin.ts";
 
 type Dependencies = Pick<ClusterDependencies, "clock" | "progress" | "signal">;
 

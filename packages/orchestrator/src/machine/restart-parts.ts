@@ -8,10 +8,10 @@ import type { Node } from "@sagong/api/gen/core-v1";
 import type { Clock } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { isServerReady, SERVER_NAME } from "@sagong/network/balancer";
-import type { ClusterLayout } from "../layout/layout.js";
-import { localApiServerUrl } from "../layout/machine-layout.js";
-import { waitForStoreReady, pollUntil } from "../run/readiness.js";
-import type { Supervisor } from "../run/supervisor.js";
+import type { ClusterLayout } from "../layout/layout.ts";
+import { localApiServerUrl } from "../layout/machine-layout.ts";
+import { waitForStoreReady, pollUntil } from "../run/readiness.ts";
+import type { Supervisor } from "../run/supervisor.ts";
 
 export interface RestartDependencies {
   readonly restart: Supervisor["restart"];

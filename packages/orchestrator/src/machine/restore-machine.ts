@@ -6,12 +6,12 @@
  *
  * An interrupted restore can be repeated.
  */
-import { readArchive } from "../backup/backup-archive.js";
-import { readMachineRecord, recordMachine } from "../layout/cluster-record.js";
-import { machineAddress } from "../layout/machine-address.js";
-import type { MachineRecord } from "../layout/machine-record.js";
-import { ClusterError } from "../layout/options.js";
-import type { StepDependencies } from "../step-dependencies.js";
+import { readArchive } from "../backup/backup-archive.ts";
+import { readMachineRecord, recordMachine } from "../layout/cluster-record.ts";
+import { machineAddress } from "../layout/machine-address.ts";
+import type { MachineRecord } from "../layout/machine-record.ts";
+import { ClusterError } from "../layout/options.ts";
+import type { StepDependencies } from "../step-dependencies.ts";
 import {
   claimMachineDataDir,
   newFirstMachineRecord,
@@ -20,7 +20,7 @@ import {
   openMachine,
   prepareMachine,
   settingsOf,
-} from "./open-machine.js";
+} from "./open-machine.ts";
 
 /** Rejects with `ClusterError`. Writes nothing until the backup is known to be complete. */
 export async function restoreMachine(
@@ -46,7 +46,7 @@ export async function restoreMachine(
   const release = await claimMachineDataDir(dataDir, machine);
   try {
     const layout = await prepareMachine(dataDir, { machine, network, keys }, dependencies.clock);
-    const { restoreStore } = await import("./restore-store.js"); // Only needed here.
+    const { restoreStore } = await import("./restore-store.ts"); // Only needed here.
     await restoreStore(path, layout, dependencies);
     recordMachine(dataDir, { machine: { ...machine, standing: "member", isAlone: true } });
   } finally {

@@ -14,12 +14,12 @@ import {
   SnapshotContents,
   SnapshotFile,
 } from "@sagong/kv/backup";
-import { readArchive } from "../backup/backup-archive.js";
-import { LocalVolumes } from "../backup/own-volumes.js";
-import type { ClusterLayout } from "../layout/layout.js";
-import { ClusterError } from "../layout/options.js";
-import { storeArgs } from "../layout/component-commands.js";
-import type { StepDependencies } from "../step-dependencies.js";
+import { readArchive } from "../backup/backup-archive.ts";
+import { LocalVolumes } from "../backup/own-volumes.ts";
+import type { ClusterLayout } from "../layout/layout.ts";
+import { ClusterError } from "../layout/options.ts";
+import { storeArgs } from "../layout/component-commands.ts";
+import type { StepDependencies } from "../step-dependencies.ts";
 
 /** Data of an earlier attempt is replaced. */
 export async function restoreStore(

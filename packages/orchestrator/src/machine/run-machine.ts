@@ -9,28 +9,28 @@ import { logStalls, randomSeed, streamLogger } from "@sagong/base/real";
 import { exitOnRestart, isRestart, RESTART_VARIABLE } from "@sagong/base/terminal";
 import { certificateSerials, type ClusterPki, revokeCertificates } from "@sagong/client/pki";
 import { ApiBalancer, startServerDiscovery, readServers } from "@sagong/network/balancer";
-import { saveBackup } from "../backup/save-backup.js";
-import { startBackups } from "../backup/scheduled-backups.js";
-import { startControlPlaneFirewall } from "../firewall/control-plane-firewall.js";
-import { readMachineRecord, recordMachine } from "../layout/cluster-record.js";
-import { type ClusterLayout, HOST } from "../layout/layout.js";
-import { localApiServerUrl } from "../layout/machine-layout.js";
-import { connectAsAdmin } from "../layout/write-kubeconfigs.js";
-import { LogFile } from "../run/log-file.js";
-import { runProcesses } from "../run/run-processes.js";
+import { saveBackup } from "../backup/save-backup.ts";
+import { startBackups } from "../backup/scheduled-backups.ts";
+import { startControlPlaneFirewall } from "../firewall/control-plane-firewall.ts";
+import { readMachineRecord, recordMachine } from "../layout/cluster-record.ts";
+import { type ClusterLayout, HOST } from "../layout/layout.ts";
+import { localApiServerUrl } from "../layout/machine-layout.ts";
+import { connectAsAdmin } from "../layout/write-kubeconfigs.ts";
+import { LogFile } from "../run/log-file.ts";
+import { runProcesses } from "../run/run-processes.ts";
 import type {
   ClusterDependencies,
   BackgroundService,
   RunningCluster,
   ComponentControls,
-} from "../run/running-cluster.js";
-import { waitUntil } from "./control-plane-admin.js";
-import { removeOtherMachines } from "./forget-machines.js";
-import { MachineTasks } from "./machine-tasks.js";
-import { watchQuorum } from "./majority-watch.js";
-import type { OpenedMachine } from "./open-machine.js";
-import { restartComponents } from "./restart-parts.js";
-import { announceRestart, endRestart } from "./restart-mark.js";
+} from "../run/running-cluster.ts";
+import { waitUntil } from "./control-plane-admin.ts";
+import { removeOtherMachines } from "./forget-machines.ts";
+import { MachineTasks } from "./machine-tasks.ts";
+import { watchQuorum } from "./majority-watch.ts";
+import type { OpenedMachine } from "./open-machine.ts";
+import { restartComponents } from "./restart-parts.ts";
+import { announceRestart, endRestart } from "./restart-mark.ts";
 
 /**
  * Maximum wait for the cluster's first answer. This is long enough to notice that one machine is
@@ -50,7 +50,7 @@ export async function runMachine(
   const signal = AbortSignal.any([dependencies.signal, removal.signal]);
   const isService = RESTART_VARIABLE in dependencies.env;
   if (isSingle) exitOnRestart(dependencies.signal);
-  const run = isSingle ? (await import("../run/run-in-process.js")).runSingle : runProcesses;
+  const run = isSingle ? (await import("../run/run-in-process.ts")).runSingle : runProcesses;
   const cluster = await run(layout, {
     ...dependencies,
     signal,

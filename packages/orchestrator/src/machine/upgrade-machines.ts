@@ -7,19 +7,19 @@ import { randomUUID } from "node:crypto";
 import { ifFound, NODES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
-import { ClusterError } from "../layout/options.js";
-import type { StepDependencies } from "../step-dependencies.js";
+import { ClusterError } from "../layout/options.ts";
+import type { StepDependencies } from "../step-dependencies.ts";
 import {
   type ControlPlaneAdmin,
   findUnhealthyMembers,
   SLOW_MOMENT_MS,
   waitUntil,
-} from "./control-plane-admin.js";
+} from "./control-plane-admin.ts";
 import {
   CONTROL_PLANE_LABEL,
   readMachineAnnotation,
   annotationsPatch,
-} from "./machine-messages.js";
+} from "./machine-messages.ts";
 
 /**
  * A restart has failed if the machine reports nothing for this long. The restart itself may take

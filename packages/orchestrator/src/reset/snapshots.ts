@@ -15,9 +15,9 @@ import { hasEnded, isReady } from "@sagong/api/types";
 import { type Clock, delay } from "@sagong/base";
 import type { KeyValue } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
-import { ClusterError } from "../layout/options.js";
-import type { ResetParts } from "../run/run-in-process.js";
-import type { ClusterSnapshot } from "./cluster-snapshot.js";
+import { ClusterError } from "../layout/options.ts";
+import type { ResetParts } from "../run/run-in-process.ts";
+import type { ClusterSnapshot } from "./cluster-snapshot.ts";
 import {
   DEFINITIONS,
   OBJECTS,
@@ -25,7 +25,7 @@ import {
   PODS,
   type ResetPlan,
   type StoreContents,
-} from "./plan-reset.js";
+} from "./plan-reset.ts";
 
 export interface SnapshotsDependencies extends ResetParts {
   readonly clock: Clock;

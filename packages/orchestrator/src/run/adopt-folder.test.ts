@@ -18,8 +18,8 @@ import { encodeUtf8 } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { startStore, type Store } from "../store.js";
-import { formerFolder, moveVolumes } from "./adopt-folder.js";
+import { startStore, type Store } from "../store.ts";
+import { formerFolder, moveVolumes } from "./adopt-folder.ts";
 
 const KEY = "/persistentvolumes/pvc-1";
 const codec = new ObjectCodec();

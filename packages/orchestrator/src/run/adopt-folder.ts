@@ -12,12 +12,12 @@ import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import type { ObjectCodec } from "@sagong/apiserver/storage";
 import { decodeUtf8, encodeUtf8, errorText, prefixEnd } from "@sagong/base";
 import type { EtcdClient, KeyValue } from "@sagong/kv/client";
-import { missingFilesAdvice } from "../backup/missing-files-advice.js";
-import { readEnvironmentFile } from "../layout/environment-file.js";
-import type { ClusterLayout } from "../layout/layout.js";
-import { ClusterError } from "../layout/options.js";
-import { waitForStoreReady } from "./readiness.js";
-import type { ClusterDependencies } from "./running-cluster.js";
+import { missingFilesAdvice } from "../backup/missing-files-advice.ts";
+import { readEnvironmentFile } from "../layout/environment-file.ts";
+import type { ClusterLayout } from "../layout/layout.ts";
+import { ClusterError } from "../layout/options.ts";
+import { waitForStoreReady } from "./readiness.ts";
+import type { ClusterDependencies } from "./running-cluster.ts";
 
 export interface FolderMove {
   /** Folder of the last start. */
@@ -38,7 +38,7 @@ export async function migrateMovedFolder(
   const { dataDir: to, members, storePkiDir, machine: node } = layout;
   const from = layout.isKept ? formerFolder(to) : undefined;
   if (from === undefined) return;
-  const { withStoreAdmin } = await import("../layout/store-administrator.js"); // Folders rarely move.
+  const { withStoreAdmin } = await import("../layout/store-administrator.ts"); // Folders rarely move.
   const missing = await progress.step(`Volumes (their folder was ${from})`, async () => {
     await waitForStoreReady(layout, { clock, signal });
     const endpoints = members.map(({ secureClientUrl }) => secureClientUrl);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { checkLimits } from "./check-limits.js";
+import { checkLimits } from "./check-limits.ts";
 
 const MEBIBYTE = 1024 * 1024;
 const SMALL = { memoryBytes: 192 * MEBIBYTE, swapBytes: 0, openFiles: 256 };

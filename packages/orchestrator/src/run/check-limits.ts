@@ -1,7 +1,7 @@
 /** Checks the limits of memory and open files before a start. Below them, components die without a useful message. */
 import { openFilesMax } from "@sagong/base/real";
 import { readMachineLimits, readProcBytes } from "@sagong/node/runtime";
-import { ClusterError } from "../layout/options.js";
+import { ClusterError } from "../layout/options.ts";
 
 export interface StartLimits {
   readonly memoryBytes: number;

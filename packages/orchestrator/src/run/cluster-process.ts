@@ -4,9 +4,9 @@
  */
 import { delay } from "@sagong/base";
 import { isSameProcess, requestStop } from "@sagong/base/real";
-import { type ClusterProcess, clusterProcess } from "../layout/data-dir-lock.js";
-import { ClusterError } from "../layout/options.js";
-import type { WaitDependencies } from "../step-dependencies.js";
+import { type ClusterProcess, clusterProcess } from "../layout/data-dir-lock.ts";
+import { ClusterError } from "../layout/options.ts";
+import type { WaitDependencies } from "../step-dependencies.ts";
 
 const POLL_MS = 20;
 /** Maximum time of an orderly stop. Each component has 15 seconds before it is killed. */

@@ -1,7 +1,7 @@
 import type { Clock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
-import { Progress } from "./progress.js";
+import { Progress } from "./progress.ts";
 
 /** The context of a command that shows the progress of its steps. */
 export interface CommandContext {

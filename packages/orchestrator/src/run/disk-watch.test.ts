@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { VirtualClock } from "@sagong/base";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { writeRecord } from "../layout/cluster-record.js";
-import { DiskWatch } from "./disk-watch.js";
+import { writeRecord } from "../layout/cluster-record.ts";
+import { DiskWatch } from "./disk-watch.ts";
 
 let dataDir: string;
 let clock: VirtualClock;

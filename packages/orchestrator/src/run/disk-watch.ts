@@ -14,8 +14,8 @@ import {
   untilNextPeriod,
 } from "@sagong/base";
 import { diskSpace as systemRoomOf } from "@sagong/base/real";
-import { type ClusterFolder, isClusterDataLost, whyRestartUnsafe } from "../layout/lost-members.js";
-import { ClusterError } from "../layout/options.js";
+import { type ClusterFolder, isClusterDataLost, whyRestartUnsafe } from "../layout/lost-members.ts";
+import { ClusterError } from "../layout/options.ts";
 
 export interface DiskWatchOptions extends ClusterFolder {
   readonly clock: Clock;

@@ -2,9 +2,9 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, formatCount, seededRandom, silentLogger } from "@sagong/base";
 import { randomSeed } from "@sagong/base/real";
-import type { ClusterLayout } from "../layout/layout.js";
-import { POD_SHUTDOWN_MS } from "../layout/component-commands.js";
-import type { ProgressReporter } from "./progress.js";
+import type { ClusterLayout } from "../layout/layout.ts";
+import { POD_SHUTDOWN_MS } from "../layout/component-commands.ts";
+import type { ProgressReporter } from "./progress.ts";
 
 /**
  * Stops the pods on nodes that were dropped since the previous start (`--nodes`). If the previous

@@ -43,15 +43,15 @@ import {
   POD_SHUTDOWN_MS,
   proxyNode,
   proxyTable,
-} from "../layout/component-commands.js";
-import { type ClusterLayout, HOST, type NodeLayout } from "../layout/layout.js";
-import { writeKubeconfigs } from "../layout/write-kubeconfigs.js";
-import type { ProgressReporter } from "./progress.js";
-import { agentCertificate } from "./renew-cluster-certificates.js";
-import type { ClusterDependencies } from "./running-cluster.js";
-import type { LoopStart } from "./control-loops.js";
-import type { StartedMembers } from "./start-members.js";
-import { proxyHealthPortOf } from "../layout/ports.js";
+} from "../layout/component-commands.ts";
+import { type ClusterLayout, HOST, type NodeLayout } from "../layout/layout.ts";
+import { writeKubeconfigs } from "../layout/write-kubeconfigs.ts";
+import type { ProgressReporter } from "./progress.ts";
+import { agentCertificate } from "./renew-cluster-certificates.ts";
+import type { ClusterDependencies } from "./running-cluster.ts";
+import type { LoopStart } from "./control-loops.ts";
+import type { StartedMembers } from "./start-members.ts";
+import { proxyHealthPortOf } from "../layout/ports.ts";
 
 export interface Closable {
   close(): Promise<void>;

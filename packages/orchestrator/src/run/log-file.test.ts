@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { LogFile } from "./log-file.js";
+import { LogFile } from "./log-file.ts";
 
 describe("LogFile", () => {
   let folder: string;

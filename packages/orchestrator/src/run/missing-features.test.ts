@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { describeMissingFeatures, type MachineGaps } from "./missing-features.js";
-import type { NetworkChoice } from "./pod-networks.js";
+import { describeMissingFeatures, type MachineGaps } from "./missing-features.ts";
+import type { NetworkChoice } from "./pod-networks.ts";
 
 const PODS = { kind: "pods", isChosen: false } as const;
 const COMPLETE: MachineGaps = {

@@ -7,9 +7,9 @@ import {
   type RequestedRuntime,
   type RootlessProblem,
 } from "@sagong/node/runtime";
-import { privilegedPortCommand } from "../layout/privileged-ports.js";
-import { missingForImages } from "./node-namespaces.js";
-import { needsUserNamespace, type NetworkChoice, whyNoPodNetworksFor } from "./pod-networks.js";
+import { privilegedPortCommand } from "../layout/privileged-ports.ts";
+import { missingForImages } from "./node-namespaces.ts";
+import { needsUserNamespace, type NetworkChoice, whyNoPodNetworksFor } from "./pod-networks.ts";
 
 export interface PlannedCluster {
   readonly network: NetworkChoice;

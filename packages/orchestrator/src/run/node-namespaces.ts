@@ -7,8 +7,8 @@ import {
   userNamespacePrefix,
   whyUserNamespaceUnavailable,
 } from "@sagong/node/runtime";
-import type { ClusterLayout } from "../layout/layout.js";
-import { ClusterError } from "../layout/options.js";
+import type { ClusterLayout } from "../layout/layout.ts";
+import { ClusterError } from "../layout/options.ts";
 
 /** Throws `ClusterError` if images were requested but cannot run on this machine. */
 export function requireImages(

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { trustOnlyClusterCa } from "./own-authority.js";
+import { trustOnlyClusterCa } from "./own-authority.ts";
 
 /** Prints whether a new TLS context can be created. */
 const PROGRAM = `require("node:tls").createSecureContext({ ca: [] }); console.log("works")`;

@@ -4,7 +4,7 @@
  * if the context specifies its own CA, and takes 30 to 50 ms of CPU time.
  */
 import { devNull } from "node:os";
-import type { ComponentProcess } from "../layout/component-commands.js";
+import type { ComponentProcess } from "../layout/component-commands.ts";
 
 type NodeSettings = Pick<ComponentProcess, "nodeFlags" | "env">;
 

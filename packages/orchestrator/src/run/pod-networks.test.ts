@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { claimDataDir } from "../layout/claim-data-dir.js";
-import { recordSuccessfulStart, writeRecord } from "../layout/cluster-record.js";
-import { hostNetwork, type NetworkKind, podNetwork } from "../layout/network.js";
-import { chooseNetwork } from "./pod-networks.js";
+import { claimDataDir } from "../layout/claim-data-dir.ts";
+import { recordSuccessfulStart, writeRecord } from "../layout/cluster-record.ts";
+import { hostNetwork, type NetworkKind, podNetwork } from "../layout/network.ts";
+import { chooseNetwork } from "./pod-networks.ts";
 
 let dataDir: string;
 beforeEach(() => {

@@ -6,9 +6,9 @@ import {
   whyNoPodNetworks,
   findRootlessProblems,
 } from "@sagong/node/runtime";
-import { isNetworkChosen, readRecord } from "../layout/cluster-record.js";
-import type { NetworkKind } from "../layout/network.js";
-import { ClusterError, type ClusterOptions } from "../layout/options.js";
+import { isNetworkChosen, readRecord } from "../layout/cluster-record.ts";
+import type { NetworkKind } from "../layout/network.ts";
+import { ClusterError, type ClusterOptions } from "../layout/options.ts";
 
 /** The flags of `sagong start` that do not work in a cluster's namespace. */
 interface NetworkFlags extends Pick<ClusterOptions, "advertiseAddress" | "containerRuntime"> {

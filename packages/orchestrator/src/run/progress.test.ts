@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { Progress } from "./progress.js";
+import { Progress } from "./progress.ts";
 
 async function captureOutputOn(signal: AbortSignal): Promise<string> {
   let said = "";

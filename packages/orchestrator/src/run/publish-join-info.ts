@@ -1,12 +1,12 @@
 /** Publishes the cluster's address, CA and network settings, which other machines need to join. */
 import type { Clock } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import { publishLiveServer } from "../joining/live-server.js";
-import { publishCaCertificate, publishCluster } from "../joining/publish-cluster.js";
-import { localKubeconfig } from "../layout/component-commands.js";
-import type { ClusterLayout } from "../layout/layout.js";
-import { joinServerOf } from "../layout/machine-layout.js";
-import { connectAsAdmin } from "../layout/write-kubeconfigs.js";
+import { publishLiveServer } from "../joining/live-server.ts";
+import { publishCaCertificate, publishCluster } from "../joining/publish-cluster.ts";
+import { localKubeconfig } from "../layout/component-commands.ts";
+import type { ClusterLayout } from "../layout/layout.ts";
+import { joinServerOf } from "../layout/machine-layout.ts";
+import { connectAsAdmin } from "../layout/write-kubeconfigs.ts";
 
 const DNS_DOMAIN = "cluster.local";
 

@@ -1,8 +1,8 @@
 import { type Clock, delay, errorText } from "@sagong/base";
 import { ClusterService, isEtcdError, MemberListRequest } from "@sagong/kv/client";
-import type { ClusterLayout } from "../layout/layout.js";
-import { connectStoreAdmin } from "../layout/store-administrator.js";
-import { storeTitle } from "./store-title.js";
+import type { ClusterLayout } from "../layout/layout.ts";
+import { connectStoreAdmin } from "../layout/store-administrator.ts";
+import { storeTitle } from "./store-title.ts";
 
 const ANSWER_MS = 20_000;
 const RETRY_MS = 50;

@@ -3,8 +3,8 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Clock } from "@sagong/base";
 import { expect, it, onTestFinished } from "vitest";
-import type { ClusterLayout } from "../layout/layout.js";
-import { hasLeader } from "./readiness.js";
+import type { ClusterLayout } from "../layout/layout.ts";
+import { hasLeader } from "./readiness.ts";
 
 /** A clock that advances only during pauses. */
 function autoAdvancingClock(): Clock {

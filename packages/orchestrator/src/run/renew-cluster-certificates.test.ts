@@ -5,9 +5,9 @@ import { setImmediate } from "node:timers/promises";
 import { VirtualClock } from "@sagong/base";
 import { type KeyPair, openPki } from "@sagong/client/pki";
 import { afterEach, expect, it } from "vitest";
-import { clusterLayout } from "../layout/layout.js";
-import { writeKubeconfigs } from "../layout/write-kubeconfigs.js";
-import { agentCertificate, renewClusterCertificates } from "./renew-cluster-certificates.js";
+import { clusterLayout } from "../layout/layout.ts";
+import { writeKubeconfigs } from "../layout/write-kubeconfigs.ts";
+import { agentCertificate, renewClusterCertificates } from "./renew-cluster-certificates.ts";
 
 const MONTH_MS = 30 * 86_400_000;
 const dataDir = mkdtempSync(`${tmpdir()}/sagong-kept-certificates-`);

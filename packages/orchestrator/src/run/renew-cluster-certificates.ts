@@ -9,8 +9,8 @@ import {
   makeStoreCertificates,
   renewCertificates,
 } from "@sagong/client/pki";
-import { type ClusterLayout, HOST, storeAddresses } from "../layout/layout.js";
-import { writeKubeconfigs } from "../layout/write-kubeconfigs.js";
+import { type ClusterLayout, HOST, storeAddresses } from "../layout/layout.ts";
+import { writeKubeconfigs } from "../layout/write-kubeconfigs.ts";
 
 /** A server in this process that can switch to a new certificate. */
 export interface CertificateHolder {

@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { RestartBackoff } from "./restart-backoff.js";
+import { RestartBackoff } from "./restart-backoff.ts";
 
 function setup() {
   const clock = new VirtualClock();

@@ -2,7 +2,7 @@ import { VirtualClock } from "@sagong/base";
 import { LeaseLeasesRequest, LeaseService } from "@sagong/kv/testing";
 import { type Channel, createMemoryChannel, implement } from "@sagong/rpc";
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { type KeptMember, RestartingStore } from "./restarting-store.js";
+import { type KeptMember, RestartingStore } from "./restarting-store.ts";
 
 const { leaseLeases } = LeaseService.methods;
 

@@ -14,7 +14,7 @@ import {
   RpcError,
   StatusCode,
 } from "@sagong/rpc";
-import { RestartBackoff } from "./restart-backoff.js";
+import { RestartBackoff } from "./restart-backoff.ts";
 
 export type KeptMember = Pick<RunningStore, "memoryChannel" | "onFatal" | "close">;
 

@@ -11,15 +11,15 @@ import { logStalls, randomSeed, streamLogger } from "@sagong/base/real";
 import { makeStoreCertificates } from "@sagong/client/pki";
 import type { NodeAgent } from "@sagong/node";
 import type { Channel } from "@sagong/rpc";
-import { publishCaCertificate } from "../joining/publish-cluster.js";
-import { checkPorts, ingressPortWarnings } from "../layout/check-ports.js";
-import { recordSuccessfulStart } from "../layout/cluster-record.js";
-import { type ClusterLayout, storeAddresses } from "../layout/layout.js";
-import { writeKubeconfigs } from "../layout/write-kubeconfigs.js";
-import { migrateMovedFolder } from "./adopt-folder.js";
-import { ControlLoops } from "./control-loops.js";
-import { checkLimits } from "./check-limits.js";
-import { endRemovedNodes } from "./end-removed-nodes.js";
+import { publishCaCertificate } from "../joining/publish-cluster.ts";
+import { checkPorts, ingressPortWarnings } from "../layout/check-ports.ts";
+import { recordSuccessfulStart } from "../layout/cluster-record.ts";
+import { type ClusterLayout, storeAddresses } from "../layout/layout.ts";
+import { writeKubeconfigs } from "../layout/write-kubeconfigs.ts";
+import { migrateMovedFolder } from "./adopt-folder.ts";
+import { ControlLoops } from "./control-loops.ts";
+import { checkLimits } from "./check-limits.ts";
+import { endRemovedNodes } from "./end-removed-nodes.ts";
 import {
   type Closable,
   runControllers,
@@ -30,15 +30,15 @@ import {
   runDns,
   runApiServer,
   runNode,
-} from "./in-process-components.js";
-import { LogFile } from "./log-file.js";
-import { publishJoinInfo } from "./publish-join-info.js";
-import { waitForBootstrap, hasLeader, waitForNodesReady, waitForStoreReady } from "./readiness.js";
-import { renewClusterCertificates } from "./renew-cluster-certificates.js";
-import type { ClusterDependencies, RunningCluster } from "./running-cluster.js";
-import { startMembers } from "./start-members.js";
-import { readStoreTitle } from "./read-store-title.js";
-import { OWN_MEMBER_TITLE, storeTitle } from "./store-title.js";
+} from "./in-process-components.ts";
+import { LogFile } from "./log-file.ts";
+import { publishJoinInfo } from "./publish-join-info.ts";
+import { waitForBootstrap, hasLeader, waitForNodesReady, waitForStoreReady } from "./readiness.ts";
+import { renewClusterCertificates } from "./renew-cluster-certificates.ts";
+import type { ClusterDependencies, RunningCluster } from "./running-cluster.ts";
+import { startMembers } from "./start-members.ts";
+import { readStoreTitle } from "./read-store-title.ts";
+import { OWN_MEMBER_TITLE, storeTitle } from "./store-title.ts";
 
 /**
  * Number of parts that a leaving machine still needs. They are the first to start: log, companion,
@@ -165,7 +165,7 @@ export async function runSingle(
       if (layout.isKept) await runIngress(cluster);
       if (layout.proxyMode !== "none") await runProxy(cluster);
       if (layout.simulatedNodes) {
-        const { runSimulatedNodes } = await import("./run-simulated-nodes.js"); // Few clusters have any.
+        const { runSimulatedNodes } = await import("./run-simulated-nodes.ts"); // Few clusters have any.
         parts.push(await runSimulatedNodes(layout, { ...around, signal, client }));
       }
       await waitForNodesReady(layout, { clock, signal, client });

@@ -4,22 +4,22 @@ import { formatCount, errorText, reportSlowWait } from "@sagong/base";
 import { isRestart } from "@sagong/base/terminal";
 import { makeStoreCertificates } from "@sagong/client/pki";
 import { closeDetour } from "@sagong/network/nftables";
-import { checkPorts, ingressPortWarnings } from "../layout/check-ports.js";
-import { readMachineRecord, recordSuccessfulStart } from "../layout/cluster-record.js";
+import { checkPorts, ingressPortWarnings } from "../layout/check-ports.ts";
+import { readMachineRecord, recordSuccessfulStart } from "../layout/cluster-record.ts";
 import {
   type ComponentProcess,
   componentsOf,
   processesOf,
   restartOrder,
   stopOrder,
-} from "../layout/component-commands.js";
-import { type ClusterLayout, storeAddresses } from "../layout/layout.js";
-import { writeKubeconfigs } from "../layout/write-kubeconfigs.js";
-import { migrateMovedFolder } from "./adopt-folder.js";
-import { endRemovedNodes, endUnmanagedPods } from "./end-removed-nodes.js";
-import { namespaceCommandPrefix } from "./node-namespaces.js";
-import { trustOnlyClusterCa } from "./own-authority.js";
-import { publishCa, publishJoinInfo } from "./publish-join-info.js";
+} from "../layout/component-commands.ts";
+import { type ClusterLayout, storeAddresses } from "../layout/layout.ts";
+import { writeKubeconfigs } from "../layout/write-kubeconfigs.ts";
+import { migrateMovedFolder } from "./adopt-folder.ts";
+import { endRemovedNodes, endUnmanagedPods } from "./end-removed-nodes.ts";
+import { namespaceCommandPrefix } from "./node-namespaces.ts";
+import { trustOnlyClusterCa } from "./own-authority.ts";
+import { publishCa, publishJoinInfo } from "./publish-join-info.ts";
 import {
   waitForAgentsListening,
   waitForApiServer,
@@ -28,14 +28,14 @@ import {
   waitForNodesReady,
   waitForStoreResponse,
   waitForStoreReady,
-} from "./readiness.js";
-import { renewClusterCertificates, NO_HOLDERS } from "./renew-cluster-certificates.js";
-import type { ClusterNamespace, NamespaceDependencies } from "./rootless/cluster-namespace.js";
-import type { ClusterDependencies, BackgroundService, RunningCluster } from "./running-cluster.js";
-import { StartCrashes } from "./start-crashes.js";
-import { type StartStep, startOrder } from "./start-order.js";
-import { Supervisor } from "./supervisor.js";
-import { OWN_MEMBER_TITLE, storeTitle } from "./store-title.js";
+} from "./readiness.ts";
+import { renewClusterCertificates, NO_HOLDERS } from "./renew-cluster-certificates.ts";
+import type { ClusterNamespace, NamespaceDependencies } from "./rootless/cluster-namespace.ts";
+import type { ClusterDependencies, BackgroundService, RunningCluster } from "./running-cluster.ts";
+import { StartCrashes } from "./start-crashes.ts";
+import { type StartStep, startOrder } from "./start-order.ts";
+import { Supervisor } from "./supervisor.ts";
+import { OWN_MEMBER_TITLE, storeTitle } from "./store-title.ts";
 
 /**
  * Resolves when all components except DNS answer. On failure, stops everything and rejects with
@@ -124,7 +124,7 @@ export async function runProcesses(
       await progress.step(storeTitle(members), () => awaitAnswer().then(awaitReady));
     } else {
       await progress.step(OWN_MEMBER_TITLE, awaitAnswer);
-      const { readStoreTitle } = await import("./read-store-title.js"); // Loads the store's client.
+      const { readStoreTitle } = await import("./read-store-title.ts"); // Loads the store's client.
       await progress.step(await readStoreTitle(layout, { clock, signal }), awaitReady);
     }
     recordSuccessfulStart(layout.dataDir, layout.nodes.length);
@@ -165,7 +165,7 @@ async function startSimulation(
   dependencies: ClusterDependencies,
 ): Promise<BackgroundService | undefined> {
   if (!layout.simulatedNodes) return undefined;
-  const { connectSimulatedNodes } = await import("./run-simulated-nodes.js"); // Few clusters have any.
+  const { connectSimulatedNodes } = await import("./run-simulated-nodes.ts"); // Few clusters have any.
   const title = formatCount(layout.simulatedNodes.count, "simulated node");
   return dependencies.progress.step(title, () => connectSimulatedNodes(layout, dependencies));
 }
@@ -176,7 +176,7 @@ async function openNamespace(
   dependencies: NamespaceDependencies,
 ): Promise<ClusterNamespace | undefined> {
   if (!layout.isInNamespace) return undefined;
-  const { openClusterNamespace } = await import("./rootless/cluster-namespace.js"); // Only needed without root.
+  const { openClusterNamespace } = await import("./rootless/cluster-namespace.ts"); // Only needed without root.
   return openClusterNamespace(layout, dependencies);
 }
 

@@ -6,14 +6,14 @@ import { streamLogger } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
 import type { RunningComponent } from "@sagong/client/controller";
 import { startSimulatedNodes } from "@sagong/controllers/simulated-nodes";
-import { recordSimulatedNodes } from "../layout/cluster-record.js";
-import { componentKubeconfig } from "../layout/component-commands.js";
-import type { ClusterLayout } from "../layout/layout.js";
-import { ClusterError } from "../layout/options.js";
-import { connectAsAdmin } from "../layout/write-kubeconfigs.js";
-import type { WaitDependencies } from "../step-dependencies.js";
-import { LogFile } from "./log-file.js";
-import type { ProgressReporter } from "./progress.js";
+import { recordSimulatedNodes } from "../layout/cluster-record.ts";
+import { componentKubeconfig } from "../layout/component-commands.ts";
+import type { ClusterLayout } from "../layout/layout.ts";
+import { ClusterError } from "../layout/options.ts";
+import { connectAsAdmin } from "../layout/write-kubeconfigs.ts";
+import type { WaitDependencies } from "../step-dependencies.ts";
+import { LogFile } from "./log-file.ts";
+import type { ProgressReporter } from "./progress.ts";
 
 /** Resolves when the nodes are registered. Rejects with `ClusterError`. */
 export async function runSimulatedNodes(

@@ -2,8 +2,8 @@
 import type { StartApiServerOptions } from "@sagong/apiserver";
 import type { Clock } from "@sagong/base";
 import type { ClusterPki } from "@sagong/client/pki";
-import type { ProgressReporter } from "./progress.js";
-import type { Supervisor } from "./supervisor.js";
+import type { ProgressReporter } from "./progress.ts";
+import type { Supervisor } from "./supervisor.ts";
 
 export interface ClusterDependencies {
   readonly clock: Clock;

@@ -5,9 +5,9 @@ import {
   recordedNetwork,
   recordedSimulatedNodes,
   readNodeCount,
-} from "../layout/cluster-record.js";
-import { clusterProcess } from "../layout/data-dir-lock.js";
-import { lastPortOffset } from "../layout/environment-file.js";
+} from "../layout/cluster-record.ts";
+import { clusterProcess } from "../layout/data-dir-lock.ts";
+import { lastPortOffset } from "../layout/environment-file.ts";
 
 /** Values by flag, for example `--port-offset`. */
 export type ClusterFlags = Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 import type { Clock } from "@sagong/base";
 import type { EtcdClient } from "@sagong/kv/client";
-import type { ClusterLayout } from "../layout/layout.js";
+import type { ClusterLayout } from "../layout/layout.ts";
 
 const TIMEOUT_MS = 1_500;
 

@@ -1,7 +1,7 @@
 /** Ends a start that waits for a component which crashes again and again. */
-import type { ComponentProcess } from "../layout/component-commands.js";
-import type { ClusterLayout } from "../layout/layout.js";
-import { ClusterError } from "../layout/options.js";
+import type { ComponentProcess } from "../layout/component-commands.ts";
+import type { ClusterLayout } from "../layout/layout.ts";
+import { ClusterError } from "../layout/options.ts";
 
 /** One crash may be bad luck, such as a lock that a dying process still holds. */
 const CRASHES_MAX = 3;

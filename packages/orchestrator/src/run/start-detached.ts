@@ -17,13 +17,13 @@ import {
 import { join } from "node:path";
 import { type Clock, hasCode, SAGONG_VERSION } from "@sagong/base";
 import { type Io, sourceCommand, stopCommandText, styleOf } from "@sagong/base/terminal";
-import { clusterProcess } from "../layout/data-dir-lock.js";
-import { ClusterError } from "../layout/options.js";
-import { ALLOCATOR_SETTINGS } from "./allocator-settings.js";
-import { waitForClusterReady } from "./cluster-process.js";
-import type { CommandContext } from "./command-context.js";
-import { type ClusterFlags, ignoredFlagsWarning } from "./running-flags.js";
-import { CRASH_REPORTS } from "./supervisor.js";
+import { clusterProcess } from "../layout/data-dir-lock.ts";
+import { ClusterError } from "../layout/options.ts";
+import { ALLOCATOR_SETTINGS } from "./allocator-settings.ts";
+import { waitForClusterReady } from "./cluster-process.ts";
+import type { CommandContext } from "./command-context.ts";
+import { type ClusterFlags, ignoredFlagsWarning } from "./running-flags.ts";
+import { CRASH_REPORTS } from "./supervisor.ts";
 
 export interface DetachedStart {
   /** Arguments of `sagong start`. */

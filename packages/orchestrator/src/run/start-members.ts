@@ -8,12 +8,12 @@ import { heapLimitBytes, randomSeed } from "@sagong/base/real";
 import { makeStoreCertificates } from "@sagong/client/pki";
 import { loadStoreConfig, memoryMemberDisk, startStore, type StoreConfig } from "@sagong/kv";
 import type { Channel } from "@sagong/rpc";
-import { storeArgs } from "../layout/component-commands.js";
-import { type ClusterLayout, type MemberLayout, storeAddresses } from "../layout/layout.js";
-import { whyRestartUnsafe } from "../layout/lost-members.js";
-import { ClusterError } from "../layout/options.js";
-import { RestartingStore } from "./restarting-store.js";
-import type { ClusterDependencies } from "./running-cluster.js";
+import { storeArgs } from "../layout/component-commands.ts";
+import { type ClusterLayout, type MemberLayout, storeAddresses } from "../layout/layout.ts";
+import { whyRestartUnsafe } from "../layout/lost-members.ts";
+import { ClusterError } from "../layout/options.ts";
+import { RestartingStore } from "./restarting-store.ts";
+import type { ClusterDependencies } from "./running-cluster.ts";
 
 export interface StartedMembers {
   /** Client URLs with the ports that the system chose. */

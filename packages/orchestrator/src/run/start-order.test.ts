@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { ComponentProcess } from "../layout/component-commands.js";
-import { type StartConditions, startOrder } from "./start-order.js";
+import type { ComponentProcess } from "../layout/component-commands.ts";
+import { type StartConditions, startOrder } from "./start-order.ts";
 
 const PARTS: readonly ComponentProcess[] = ["apiserver", "controller-manager", "dns", "node-1"].map(
   (name) => ({

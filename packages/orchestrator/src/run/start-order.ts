@@ -3,7 +3,7 @@
  * keeps a CPU busy for about 0.4 s. If there are fewer CPUs than processes, dependencies load
  * first.
  */
-import type { ComponentProcess } from "../layout/component-commands.js";
+import type { ComponentProcess } from "../layout/component-commands.ts";
 
 /** The steps of a start, in their order. The store's members begin before the first one. */
 export type StartStep = "begin" | "store-answers" | "api-server-ready" | "nodes-ready";

@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { startTimeout, parseThrottledMs } from "./start-timeout.js";
+import { startTimeout, parseThrottledMs } from "./start-timeout.ts";
 
 /** Simulates a machine that uses `cores` CPU seconds per second. */
 function setup(cores: number) {

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { heapFlags, VirtualClock } from "@sagong/base";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { Supervisor } from "./supervisor.js";
+import { Supervisor } from "./supervisor.ts";
 
 /**
  * Prints its name when its signal handlers are ready, and waits. `dies` ends at once; `stubborn`

@@ -9,10 +9,10 @@ import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { type Clock, errorText, heapFlags, joinComponents } from "@sagong/base";
 import { requestChildStop } from "@sagong/base/real";
-import type { ComponentProcess } from "../layout/component-commands.js";
-import { ALLOCATOR_SETTINGS } from "./allocator-settings.js";
-import { LogFile } from "./log-file.js";
-import { RestartBackoff } from "./restart-backoff.js";
+import type { ComponentProcess } from "../layout/component-commands.ts";
+import { ALLOCATOR_SETTINGS } from "./allocator-settings.ts";
+import { LogFile } from "./log-file.ts";
+import { RestartBackoff } from "./restart-backoff.ts";
 
 export interface SupervisorDependencies {
   readonly clock: Clock;

@@ -1,5 +1,5 @@
 /** Restarts a machine's service once with `--force-new-cluster`. Its other flags and its pods stay. */
-import { SERVICE } from "./systemd-unit.js";
+import { SERVICE } from "./systemd-unit.ts";
 
 const FOLDER = `/run/systemd/system/${SERVICE}.d`;
 /** systemd reads the files of a unit in the order of their names. */

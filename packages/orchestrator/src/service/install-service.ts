@@ -5,9 +5,9 @@ import { errorText } from "@sagong/base";
 import { replaceFileDurably } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
 import { runTool } from "@sagong/network/nftables";
-import { readMachineRecord } from "../layout/cluster-record.js";
-import { ClusterError } from "../layout/options.js";
-import { CONTINUE_SERVICE_ALONE } from "./continue-service.js";
+import { readMachineRecord } from "../layout/cluster-record.ts";
+import { ClusterError } from "../layout/options.ts";
+import { CONTINUE_SERVICE_ALONE } from "./continue-service.ts";
 import {
   dataDirOf,
   formatUnit,
@@ -15,7 +15,7 @@ import {
   SERVICE,
   splitSecrets,
   STOP_SECONDS,
-} from "./systemd-unit.js";
+} from "./systemd-unit.ts";
 
 export interface ServiceOptions {
   /** Words after `sagong`. */

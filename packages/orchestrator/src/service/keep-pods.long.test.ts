@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { realClock } from "@sagong/base/real";
 import { expect, it, vi } from "vitest";
-import { keepPodsDuring } from "./keep-pods.js";
+import { keepPodsDuring } from "./keep-pods.ts";
 
 /** Passes SIGTERM on to its agent. Exits with 0 if the agent was killed, and not before the stop. */
 const SUPERVISOR = `const agent = child_process.spawn("sh", ["-c", "trap exit TERM; echo $$; read _", "--cleanup-on-exit"], { stdio: ["pipe", 1] });

@@ -7,7 +7,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { type Clock, hasCode, sleep } from "@sagong/base";
 import { identifyProcess, isSameProcess, signalProcess } from "@sagong/base/real";
 import { RESTART_VARIABLE } from "@sagong/base/terminal";
-import { SERVICE } from "./systemd-unit.js";
+import { SERVICE } from "./systemd-unit.ts";
 
 const POLL_MS = 50;
 /** SIGTERM in the last four digits of a signal mask (proc(5)). */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { formatUnit, upgradeUnit } from "./systemd-unit.js";
+import { formatUnit, upgradeUnit } from "./systemd-unit.ts";
 
 const SCRIPT = "/opt/sagong.mjs";
 const unitWith = (...flags: readonly string[]): string =>

@@ -1,7 +1,7 @@
 /** The systemd unit of a machine. Pure. */
 import { escapeLine } from "@sagong/base";
 import { EXIT_REMOVED, EXIT_USAGE, RESTART_VARIABLE } from "@sagong/base/terminal";
-import { ClusterError, type Protection } from "../layout/options.js";
+import { ClusterError, type Protection } from "../layout/options.ts";
 
 export const SERVICE = "sagong.service";
 /** Timeout for stopping the service and all pods on the machine. */

@@ -13,7 +13,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { identifyProcess, removeTreeSync } from "@sagong/base/real";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { openSelfCleaningFolder } from "./guarded-folder.js";
+import { openSelfCleaningFolder } from "./guarded-folder.ts";
 
 const MODULE = fileURLToPath(new URL("../../dist/testing/guarded-folder.js", import.meta.url));
 

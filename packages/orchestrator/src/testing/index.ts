@@ -1,7 +1,7 @@
 /** `sagong/testing`: clusters for tests. */
-export type { Cluster } from "../cluster.js";
-export type { ClusterSettings } from "../cluster-location.js";
-export { ClusterError } from "../layout/options.js";
-export type { ClusterSnapshot } from "../reset/cluster-snapshot.js";
-export { startCluster } from "./start-cluster.js";
+export type { Cluster } from "../cluster.ts";
+export type { ClusterSettings } from "../cluster-location.ts";
+export { ClusterError } from "../layout/options.ts";
+export type { ClusterSnapshot } from "../reset/cluster-snapshot.ts";
+export { startCluster } from "./start-cluster.ts";
 export { simulate, type SimulateOptions, SimulationError } from "@sagong/operator/parts";

@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { createParentAliveCheck, isRunnerChild, ParentWatch } from "./parent-watch.js";
+import { createParentAliveCheck, isRunnerChild, ParentWatch } from "./parent-watch.ts";
 
 it("ParentWatch reports once that the parent is gone, and stays silent after close()", () => {
   const clock = new VirtualClock();

@@ -1,6 +1,6 @@
 import { callerGlobal } from "@sagong/base/real";
-import { type Cluster, openCluster } from "../cluster.js";
-import type { ClusterSettings } from "../cluster-location.js";
+import { type Cluster, openCluster } from "../cluster.ts";
+import type { ClusterSettings } from "../cluster-location.ts";
 
 /**
  * Starts a whole cluster for a test. Data is in memory, and the system chooses the ports. Nothing

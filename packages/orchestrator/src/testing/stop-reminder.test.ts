@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { StopReminder } from "./stop-reminder.js";
+import { StopReminder } from "./stop-reminder.ts";
 
 function startReminder(): {
   clock: VirtualClock;

@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { expect, it, vi } from "vitest";
-import { runnerTimes, warnBeforeTimeout } from "./warn-before-timeout.js";
+import { runnerTimes, warnBeforeTimeout } from "./warn-before-timeout.ts";
 
 function setUp(spentMs: number) {
   const clock = new VirtualClock();

@@ -5,7 +5,7 @@
  * appears.
  */
 import { type Clock, errorText } from "@sagong/base";
-import { READY_TIMEOUT_MS } from "../object-options.js";
+import { READY_TIMEOUT_MS } from "../object-options.ts";
 
 /** The default time limit for a test in vitest and jest. */
 const USUAL_LIMIT_MS = 5_000;

@@ -2,9 +2,9 @@
  * The follower's side of replication (§5.3). Accepts a leader's entries if both logs agree up to
  * the preceding entry.
  */
-import type { RaftLog } from "./log.js";
-import type { Append, AppendResponse } from "./message.js";
-import type { LogIndex, NodeId, Term } from "./types.js";
+import type { RaftLog } from "./log.ts";
+import type { Append, AppendResponse } from "./message.ts";
+import type { LogIndex, NodeId, Term } from "./types.ts";
 
 interface AppendReceiver {
   readonly id: NodeId;

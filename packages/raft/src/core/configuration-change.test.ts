@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { Configuration } from "./configuration.js";
-import { applyChange, encodeChange, readChange } from "./configuration-change.js";
+import { Configuration } from "./configuration.ts";
+import { applyChange, encodeChange, readChange } from "./configuration-change.ts";
 
 const GROUP = new Configuration({ voters: [1n, 2n], learners: [3n] });
 

@@ -3,9 +3,9 @@
  * Such an entry contains the complete configuration that applies from then on, so a new member does
  * not need to know earlier configurations.
  */
-import { ConfigurationChange } from "../gen/raft.js";
-import type { Configuration } from "./configuration.js";
-import type { ConfState, Entry, NodeId } from "./types.js";
+import { ConfigurationChange } from "../gen/raft.ts";
+import type { Configuration } from "./configuration.ts";
+import type { ConfState, Entry, NodeId } from "./types.ts";
 
 export interface MemberChange {
   /** `update`: the configuration stays the same; only the state machine gets new data about the member. */

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Configuration } from "./configuration.js";
+import { Configuration } from "./configuration.ts";
 
 const GROUP = new Configuration({ voters: [1n, 2n, 3n], learners: [4n] });
 

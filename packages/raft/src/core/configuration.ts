@@ -6,8 +6,8 @@
  * it.
  * C2 learners receive everything, but never count.
  */
-import { quorumIndex, tally, type VoteResult } from "./quorum.js";
-import type { ConfState, LogIndex, NodeId } from "./types.js";
+import { quorumIndex, tally, type VoteResult } from "./quorum.ts";
+import type { ConfState, LogIndex, NodeId } from "./types.ts";
 
 export class Configuration {
   readonly state: ConfState;

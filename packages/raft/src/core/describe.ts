@@ -1,6 +1,6 @@
 /** One line of text per message and entry, for golden files and logs. */
-import type { Message } from "./message.js";
-import type { Entry } from "./types.js";
+import type { Message } from "./message.ts";
+import type { Entry } from "./types.ts";
 
 export function describeMessage(message: Message): string {
   const head = `${message.from}→${message.to} ${message.kind} t${message.term}`;

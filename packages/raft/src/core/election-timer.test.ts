@@ -1,8 +1,8 @@
 import { seededRandom } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Configuration } from "./configuration.js";
-import { ElectionTimer } from "./election-timer.js";
+import { Configuration } from "./configuration.ts";
+import { ElectionTimer } from "./election-timer.ts";
 
 const TICKS = 10;
 

@@ -10,8 +10,8 @@
  * A suspicion alone does not depose a leader: one heartbeat ends it, and a majority must share it.
  */
 import { randomBelow } from "@sagong/base";
-import type { RaftConfig } from "./raft-config.js";
-import type { Configuration } from "./configuration.js";
+import type { RaftConfig } from "./raft-config.ts";
+import type { Configuration } from "./configuration.ts";
 
 /**
  * Extra wait per rank, in ticks. Spaces out the members' pre-votes, so that a live leader's

@@ -2,11 +2,11 @@
  * Elections (Raft §5.2): how a candidate asks for votes, which candidate a member votes for, and the
  * result of one campaign.
  */
-import type { Configuration } from "./configuration.js";
-import type { RaftLog } from "./log.js";
-import type { Message, Vote } from "./message.js";
-import type { VoteResult } from "./quorum.js";
-import type { NodeId, Term } from "./types.js";
+import type { Configuration } from "./configuration.ts";
+import type { RaftLog } from "./log.ts";
+import type { Message, Vote } from "./message.ts";
+import type { VoteResult } from "./quorum.ts";
+import type { NodeId, Term } from "./types.ts";
 
 /** The state on which a member bases its vote. */
 interface Voter {

@@ -1,12 +1,12 @@
 import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { RAFT_DEFAULTS } from "./raft-config.js";
-import { Configuration } from "./configuration.js";
-import { describeMessage } from "./describe.js";
-import { Progress } from "./progress.js";
-import { RawNode } from "./raw-node.js";
-import { markDelayedFollowers } from "./idle-follower.js";
-import type { NodeId } from "./types.js";
+import { RAFT_DEFAULTS } from "./raft-config.ts";
+import { Configuration } from "./configuration.ts";
+import { describeMessage } from "./describe.ts";
+import { Progress } from "./progress.ts";
+import { RawNode } from "./raw-node.ts";
+import { markDelayedFollowers } from "./idle-follower.ts";
+import type { NodeId } from "./types.ts";
 
 const LIMITS = { messages: 512, bytes: 8_388_608 };
 

@@ -13,10 +13,10 @@
  * P4 appends are delayed only while there are many: a single write goes to all, and the fastest
  * followers answer it.
  */
-import type { Configuration } from "./configuration.js";
-import type { Progress } from "./progress.js";
-import { majorityOf } from "./quorum.js";
-import type { NodeId } from "./types.js";
+import type { Configuration } from "./configuration.ts";
+import type { Progress } from "./progress.ts";
+import { majorityOf } from "./quorum.ts";
+import type { NodeId } from "./types.ts";
 
 export interface IdleFollowerLimits {
   /**

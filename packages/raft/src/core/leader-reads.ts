@@ -6,10 +6,10 @@
  * A busy leader omits the idle followers that the last round did not need. The regular heartbeat
  * repeats the open round to all, so a silent follower delays reads by one interval at most.
  */
-import { ReadIndexRefusedError } from "./errors.js";
-import type { LogIndex, NodeId } from "./types.js";
-import { type PendingRead, ReadIndexQueue } from "./read-index.js";
-import type { Leader, Replication } from "./replication.js";
+import { ReadIndexRefusedError } from "./errors.ts";
+import type { LogIndex, NodeId } from "./types.ts";
+import { type PendingRead, ReadIndexQueue } from "./read-index.ts";
+import type { Leader, Replication } from "./replication.ts";
 
 /** The answer to a read of this node: the index to wait for, or undefined if there is none. */
 export interface ReadAnswer {

@@ -5,14 +5,14 @@
  *
  * Call the methods only while this member leads, between `begin` and `end`.
  */
-import { applyChange, encodeChange, type MemberChange } from "./configuration-change.js";
-import type { ElectionTimer } from "./election-timer.js";
-import { ProposalRefusedError } from "./errors.js";
-import { LeaderReads } from "./leader-reads.js";
-import type { AppendResponse, HeartbeatResponse } from "./message.js";
-import { type Leader, Replication } from "./replication.js";
-import { ResignationMonitor, type ResignReason } from "./resignation.js";
-import type { Entry, EntryKind, LogIndex, NodeId } from "./types.js";
+import { applyChange, encodeChange, type MemberChange } from "./configuration-change.ts";
+import type { ElectionTimer } from "./election-timer.ts";
+import { ProposalRefusedError } from "./errors.ts";
+import { LeaderReads } from "./leader-reads.ts";
+import type { AppendResponse, HeartbeatResponse } from "./message.ts";
+import { type Leader, Replication } from "./replication.ts";
+import { ResignationMonitor, type ResignReason } from "./resignation.ts";
+import type { Entry, EntryKind, LogIndex, NodeId } from "./types.ts";
 
 /** The member that leads. */
 export interface LeadingMember extends Leader {

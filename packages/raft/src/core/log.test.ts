@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { RaftLog } from "./log.js";
-import type { Entry } from "./types.js";
+import { RaftLog } from "./log.ts";
+import type { Entry } from "./types.ts";
 
 const entry = (index: number, term: number, bytes: number): Entry => ({
   index,

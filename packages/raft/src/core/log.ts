@@ -12,8 +12,8 @@
  * L4 a committed entry never changes.
  */
 import { AssertionError, assert } from "@sagong/base";
-import { readChange } from "./configuration-change.js";
-import type { ConfState, Entry, LogIndex, SnapshotMetadata, Term } from "./types.js";
+import { readChange } from "./configuration-change.ts";
+import type { ConfState, Entry, LogIndex, SnapshotMetadata, Term } from "./types.ts";
 
 export class RaftLog {
   #snapshot: SnapshotMetadata;

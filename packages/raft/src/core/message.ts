@@ -3,7 +3,7 @@
  * the receiver a follower of that term (Raft §5.1). Pre-votes are the exception, because they only
  * ask.
  */
-import type { Entry, LogIndex, NodeId, SnapshotMetadata, Term } from "./types.js";
+import type { Entry, LogIndex, NodeId, SnapshotMetadata, Term } from "./types.ts";
 
 interface Envelope {
   readonly from: NodeId;

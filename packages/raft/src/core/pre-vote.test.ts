@@ -1,8 +1,8 @@
 import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { RAFT_DEFAULTS } from "./raft-config.js";
-import { RawNode } from "./raw-node.js";
-import type { LogPosition } from "./types.js";
+import { RAFT_DEFAULTS } from "./raft-config.ts";
+import { RawNode } from "./raw-node.ts";
+import type { LogPosition } from "./types.ts";
 
 /** The messages that an isolated member sends, and its term, after several election timeouts. */
 function runIsolatedMember(preVote: boolean, rejoinPoint?: LogPosition) {

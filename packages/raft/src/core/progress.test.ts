@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Progress } from "./progress.js";
+import { Progress } from "./progress.ts";
 
 const LIMITS = { messages: 4, bytes: 1_000 };
 

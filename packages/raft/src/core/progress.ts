@@ -5,7 +5,7 @@
  *   replicate  appends follow each other, up to the inflight limits
  *   snapshot   the follower needs a snapshot; no appends are sent in the meantime
  */
-import type { LogIndex } from "./types.js";
+import type { LogIndex } from "./types.ts";
 
 interface InflightLimits {
   readonly messages: number;

@@ -6,7 +6,7 @@ import {
   encodeProposals,
   ProposalQueue,
   proposalsOf,
-} from "./proposal-batch.js";
+} from "./proposal-batch.ts";
 
 const text = (one: Uint8Array): string => Buffer.from(one).toString("latin1");
 const read = (data: Uint8Array): string[] => [...proposalsOf({ kind: "normal", data })].map(text);

@@ -11,8 +11,8 @@
  * The core itself never looks into an entry. An entry without data has no proposals (Raft §8).
  */
 import { uninitializedBytes } from "@sagong/base";
-import { toOwnedBytes } from "./own-bytes.js";
-import type { Entry } from "./types.js";
+import { toOwnedBytes } from "./own-bytes.ts";
+import type { Entry } from "./types.ts";
 
 const TAG = 0x0a;
 /**

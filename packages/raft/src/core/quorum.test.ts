@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { majorityOf, quorumIndex, tally } from "./quorum.js";
+import { majorityOf, quorumIndex, tally } from "./quorum.ts";
 
 describe("quorumIndex()", () => {
   it("returns the highest index that a majority has reached", async () => {

@@ -1,5 +1,5 @@
 /** Majority arithmetic (Raft §5.2, §5.3). The configuration decides which members count. */
-import type { LogIndex } from "./types.js";
+import type { LogIndex } from "./types.ts";
 
 export function majorityOf(voters: number): number {
   return Math.floor(voters / 2) + 1;

@@ -1,7 +1,7 @@
 /** The core's settings, with their units, defaults and limits. */
 import type { Random } from "@sagong/base";
-import type { IdleFollowerLimits } from "./idle-follower.js";
-import type { NodeId } from "./types.js";
+import type { IdleFollowerLimits } from "./idle-follower.ts";
+import type { NodeId } from "./types.ts";
 
 export interface RaftConfig {
   readonly nodeId: NodeId;

@@ -14,17 +14,17 @@
  * As in etcd, check-quorum is always on (thesis §6.2), and pre-vote is on by default (§9.6).
  */
 import { AssertionError, totalByteLength, unreachable } from "@sagong/base";
-import { commitFromHeartbeat, handleAppendEntries, successResponse } from "./append-entries.js";
-import type { RaftConfig } from "./raft-config.js";
-import { Configuration } from "./configuration.js";
-import { type MemberChange, readChange } from "./configuration-change.js";
+import { commitFromHeartbeat, handleAppendEntries, successResponse } from "./append-entries.ts";
+import type { RaftConfig } from "./raft-config.ts";
+import { Configuration } from "./configuration.ts";
+import { type MemberChange, readChange } from "./configuration-change.ts";
 import {
   type DiskWriteDurations,
   isLogSlow,
   isLogStalled,
   isStalled,
   NO_WAITS,
-} from "./disk-waits.js";
+} from "./disk-waits.ts";
 import {
   commitFromCandidate,
   Election,
@@ -32,18 +32,18 @@ import {
   mayVoteFor,
   retriesBefore,
   requestVotes,
-} from "./election.js";
-import { ElectionTimer } from "./election-timer.js";
-import { ProposalRefusedError, ReadIndexRefusedError } from "./errors.js";
-import type { LeaderReads } from "./leader-reads.js";
-import { Leadership, type Refusal, toRefusalError } from "./leadership.js";
-import type { RaftLog } from "./log.js";
-import type { Heartbeat, Message, Vote, VoteResponse } from "./message.js";
-import { isLeaderMessage } from "./message.js";
-import { furthestLogPoint, isBehind } from "./rejoin-after-disk-loss.js";
-import type { Replication } from "./replication.js";
-import type { ResignReason } from "./resignation.js";
-import type { Entry, LogIndex, LogPosition, NodeId, SnapshotMetadata, Term } from "./types.js";
+} from "./election.ts";
+import { ElectionTimer } from "./election-timer.ts";
+import { ProposalRefusedError, ReadIndexRefusedError } from "./errors.ts";
+import type { LeaderReads } from "./leader-reads.ts";
+import { Leadership, type Refusal, toRefusalError } from "./leadership.ts";
+import type { RaftLog } from "./log.ts";
+import type { Heartbeat, Message, Vote, VoteResponse } from "./message.ts";
+import { isLeaderMessage } from "./message.ts";
+import { furthestLogPoint, isBehind } from "./rejoin-after-disk-loss.ts";
+import type { Replication } from "./replication.ts";
+import type { ResignReason } from "./resignation.ts";
+import type { Entry, LogIndex, LogPosition, NodeId, SnapshotMetadata, Term } from "./types.ts";
 
 export type Role = "follower" | "pre-candidate" | "candidate" | "leader";
 

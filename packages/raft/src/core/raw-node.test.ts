@@ -1,7 +1,7 @@
 import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { RAFT_DEFAULTS } from "./raft-config.js";
-import { RawNode } from "./raw-node.js";
+import { RAFT_DEFAULTS } from "./raft-config.ts";
+import { RawNode } from "./raw-node.ts";
 
 /** Creates a group with one voter, which leads at once, and one learner. */
 function createSoleVoter(): RawNode {

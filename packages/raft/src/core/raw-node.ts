@@ -1,13 +1,13 @@
 /** The interface of the core: all input comes through these calls, and all effects leave as `Ready`. */
 import { assert } from "@sagong/base";
-import { type RaftConfig, validateConfig } from "./raft-config.js";
-import type { MemberChange } from "./configuration-change.js";
-import { RaftLog } from "./log.js";
-import { isLeaderMessage, type Message } from "./message.js";
-import type { ReadAnswer } from "./leader-reads.js";
-import { Raft, type Role } from "./raft.js";
-import type { Ready } from "./ready.js";
-import type { Entry, HardState, LogIndex, NodeId, SnapshotMetadata, Term } from "./types.js";
+import { type RaftConfig, validateConfig } from "./raft-config.ts";
+import type { MemberChange } from "./configuration-change.ts";
+import { RaftLog } from "./log.ts";
+import { isLeaderMessage, type Message } from "./message.ts";
+import type { ReadAnswer } from "./leader-reads.ts";
+import { Raft, type Role } from "./raft.ts";
+import type { Ready } from "./ready.ts";
+import type { Entry, HardState, LogIndex, NodeId, SnapshotMetadata, Term } from "./types.ts";
 
 /** The state that was read from disk. */
 export interface RestoredState {

@@ -3,7 +3,7 @@
  * round share one heartbeat exchange. A round number is never used twice in a term, so that an
  * answer from before a pause cannot confirm a read that arrived after it (etcd issue 20418).
  */
-import type { LogIndex, NodeId } from "./types.js";
+import type { LogIndex, NodeId } from "./types.ts";
 
 /** A read from this node (`from` undefined), or one that a follower forwarded. */
 export interface PendingRead {

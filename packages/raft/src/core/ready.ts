@@ -12,9 +12,9 @@
  * is taken after `advance`. A leader's appends are therefore sent in parallel with its own fsync.
  * The leader counts itself towards the quorum only after the fsync (thesis §10.2.1).
  */
-import type { Message } from "./message.js";
-import type { ReadAnswer } from "./leader-reads.js";
-import type { Entry, HardState } from "./types.js";
+import type { Message } from "./message.ts";
+import type { ReadAnswer } from "./leader-reads.ts";
+import type { Entry, HardState } from "./types.ts";
 
 export interface Ready {
   /** Set if the term, the vote or the commit index changed since the last Ready. */

@@ -31,7 +31,7 @@
  *
  * packages/raft/model checks these rules for three members.
  */
-import type { LogPosition } from "./types.js";
+import type { LogPosition } from "./types.ts";
 
 /** Whether a log that ends at `log` may lack entries from a log that ends at `point`. */
 export function isBehind(

@@ -3,14 +3,14 @@
  * follower's window allows, tracks each follower's progress, and finds the entries that a majority
  * has. Progress is tracked only while this member leads. At other times, all methods do nothing.
  */
-import type { RaftConfig } from "./raft-config.js";
-import type { Configuration } from "./configuration.js";
-import type { DiskWriteDurations } from "./disk-waits.js";
-import type { RaftLog } from "./log.js";
-import type { AppendResponse, HeartbeatResponse, Message } from "./message.js";
-import { Progress } from "./progress.js";
-import { markDelayedFollowers } from "./idle-follower.js";
-import type { LogIndex, NodeId, Term } from "./types.js";
+import type { RaftConfig } from "./raft-config.ts";
+import type { Configuration } from "./configuration.ts";
+import type { DiskWriteDurations } from "./disk-waits.ts";
+import type { RaftLog } from "./log.ts";
+import type { AppendResponse, HeartbeatResponse, Message } from "./message.ts";
+import { Progress } from "./progress.ts";
+import { markDelayedFollowers } from "./idle-follower.ts";
+import type { LogIndex, NodeId, Term } from "./types.ts";
 
 /** The leader's state that replication uses. */
 export interface Leader {

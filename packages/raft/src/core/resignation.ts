@@ -13,10 +13,10 @@
  *   followers-stalled  the leader reaches no majority with working disks, but the others may have
  *                      one with the members that it does not reach
  */
-import { isLogStalled, isStalled, isStateStalled } from "./disk-waits.js";
-import type { Progress } from "./progress.js";
-import type { Leader } from "./replication.js";
-import type { LogIndex, NodeId } from "./types.js";
+import { isLogStalled, isStalled, isStateStalled } from "./disk-waits.ts";
+import type { Progress } from "./progress.ts";
+import type { Leader } from "./replication.ts";
+import type { LogIndex, NodeId } from "./types.ts";
 
 export type ResignReason = "no-majority" | "log-stalled" | "state-stalled" | "followers-stalled";
 

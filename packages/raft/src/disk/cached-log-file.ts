@@ -2,7 +2,7 @@
 import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { IS_LINUX, writeAll } from "@sagong/base/real";
-import type { LogFile } from "../storage/log-files.js";
+import type { LogFile } from "../storage/log-files.ts";
 
 /**
  * On Linux, a write with this flag includes an fdatasync (open(2)), which takes one thread pool

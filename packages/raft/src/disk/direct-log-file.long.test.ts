@@ -4,8 +4,8 @@ import { assert } from "@sagong/base";
 import { supportsDirectIo, patternBytes } from "@sagong/base/testing";
 import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { CachedLogFile } from "./cached-log-file.js";
-import { DirectLogFile } from "./direct-log-file.js";
+import { CachedLogFile } from "./cached-log-file.ts";
+import { DirectLogFile } from "./direct-log-file.ts";
 
 const BLOCK_BYTES = 4_096;
 const MIB = 1024 * 1024;

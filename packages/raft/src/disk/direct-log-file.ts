@@ -8,8 +8,8 @@
  */
 import { totalByteLength } from "@sagong/base";
 import { DirectFile } from "@sagong/base/real";
-import type { LogFile } from "../storage/log-files.js";
-import type { CachedLogFile } from "./cached-log-file.js";
+import type { LogFile } from "../storage/log-files.ts";
+import type { CachedLogFile } from "./cached-log-file.ts";
 
 export interface DirectLogFileOptions {
   /** Block size of direct writes in bytes: a power of two. */

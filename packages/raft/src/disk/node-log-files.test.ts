@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { logFilesSuite } from "../testing/log-files-suite.js";
-import type { DirectLogFileOptions } from "./direct-log-file.js";
-import { nodeLogFiles } from "./node-log-files.js";
+import { logFilesSuite } from "../testing/log-files-suite.ts";
+import type { DirectLogFileOptions } from "./direct-log-file.ts";
+import { nodeLogFiles } from "./node-log-files.ts";
 
 const flavours: Readonly<Record<string, DirectLogFileOptions>> = {
   "nodeLogFiles()": {},

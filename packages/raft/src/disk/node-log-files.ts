@@ -3,9 +3,9 @@ import { constants } from "node:fs";
 import { mkdir, open, readdir, readFile, rm, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { syncFolder } from "@sagong/base/real";
-import type { LogFile, LogFiles } from "../storage/log-files.js";
-import { CachedLogFile } from "./cached-log-file.js";
-import { DirectLogFile, type DirectLogFileOptions } from "./direct-log-file.js";
+import type { LogFile, LogFiles } from "../storage/log-files.ts";
+import { CachedLogFile } from "./cached-log-file.ts";
+import { DirectLogFile, type DirectLogFileOptions } from "./direct-log-file.ts";
 
 /** Returns the log's folder. The folder does not have to exist yet. */
 export function nodeLogFiles(dir: string, options: DirectLogFileOptions = {}): LogFiles {

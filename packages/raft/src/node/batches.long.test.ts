@@ -1,15 +1,15 @@
 /** Tests how a member batches proposals: in the log, in memory and in messages. */
 import { type Logger, seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { describe, expect, it, vi } from "vitest";
-import type { Message } from "../core/message.js";
-import { encodeProposals, proposalsOf } from "../core/proposal-batch.js";
-import type { Entry, LogIndex, NodeId, Term } from "../core/types.js";
-import { MemoryLogStorage } from "../storage/memory-log-storage.js";
-import type { Transport, TransportReceiver } from "../transport/transport.js";
-import type { RaftNode } from "./raft-node.js";
-import type { RaftNodeDependencies, RaftNodeOptions } from "./raft-node-options.js";
-import { startRaftNode } from "./start-raft-node.js";
-import type { StateMachine, StateMachineSnapshot } from "./state-machine.js";
+import type { Message } from "../core/message.ts";
+import { encodeProposals, proposalsOf } from "../core/proposal-batch.ts";
+import type { Entry, LogIndex, NodeId, Term } from "../core/types.ts";
+import { MemoryLogStorage } from "../storage/memory-log-storage.ts";
+import type { Transport, TransportReceiver } from "../transport/transport.ts";
+import type { RaftNode } from "./raft-node.ts";
+import type { RaftNodeDependencies, RaftNodeOptions } from "./raft-node-options.ts";
+import { startRaftNode } from "./start-raft-node.ts";
+import type { StateMachine, StateMachineSnapshot } from "./state-machine.ts";
 
 class FakeStateMachine implements StateMachine {
   appliedIndex: LogIndex = 0;

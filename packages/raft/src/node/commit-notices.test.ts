@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { CommitNotices } from "./commit-notices.js";
+import { CommitNotices } from "./commit-notices.ts";
 
 const USED = { hasClients: true };
 const UNUSED = { hasClients: false };

@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { DelayedAppends } from "./delayed-appends.js";
+import { DelayedAppends } from "./delayed-appends.ts";
 
 it("DelayedAppends fires once after its delay, unless it is stopped", () => {
   const clock = new VirtualClock();

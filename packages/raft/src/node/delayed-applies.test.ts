@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it, vi } from "vitest";
-import { DelayedApplies } from "./delayed-applies.js";
+import { DelayedApplies } from "./delayed-applies.ts";
 
 /** A follower that has just applied an entry. */
 function setupAfterApply() {

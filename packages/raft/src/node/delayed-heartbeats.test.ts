@@ -1,8 +1,8 @@
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { Configuration } from "../core/configuration.js";
-import type { Heartbeat, Message } from "../core/message.js";
-import { DelayedHeartbeats } from "./delayed-heartbeats.js";
+import { Configuration } from "../core/configuration.ts";
+import type { Heartbeat, Message } from "../core/message.ts";
+import { DelayedHeartbeats } from "./delayed-heartbeats.ts";
 
 /** Member 1 leads. */
 function setUp(voters: readonly bigint[], learners: readonly bigint[] = []) {

@@ -8,9 +8,9 @@
  * H3 a heartbeat with a new term or commit index is never delayed.
  */
 import type { Clock, Timer } from "@sagong/base";
-import type { Configuration } from "../core/configuration.js";
-import type { Heartbeat, HeartbeatResponse, Message } from "../core/message.js";
-import type { NodeId } from "../core/types.js";
+import type { Configuration } from "../core/configuration.ts";
+import type { Heartbeat, HeartbeatResponse, Message } from "../core/message.ts";
+import type { NodeId } from "../core/types.ts";
 
 const DELAY_MS = 5;
 

@@ -1,6 +1,6 @@
 /** Measures the duration of the current disk writes. Logs when the disk stalls and when it recovers. */
-import { type DiskWriteDurations, isLogStalled, isStateStalled } from "../core/disk-waits.js";
-import type { MemberHost } from "./member-host.js";
+import { type DiskWriteDurations, isLogStalled, isStateStalled } from "../core/disk-waits.ts";
+import type { MemberHost } from "./member-host.ts";
 
 export class DiskWatch implements DiskWriteDurations {
   stateTicks = 0;

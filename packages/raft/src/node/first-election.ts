@@ -3,7 +3,7 @@
  * first member asks for votes, and asks again until the others can answer.
  */
 import type { Timer } from "@sagong/base";
-import type { MemberHost } from "./member-host.js";
+import type { MemberHost } from "./member-host.ts";
 
 /**
  * Milliseconds between attempts: long enough for a connection, and shorter than another member's

@@ -1,7 +1,7 @@
 /** Notifies listeners when the leader changes. */
 import type { Clock } from "@sagong/base";
-import type { NodeId } from "../core/types.js";
-import type { RaftStatus } from "./raft-node.js";
+import type { NodeId } from "../core/types.ts";
+import type { RaftStatus } from "./raft-node.ts";
 
 export class LeaderTracker {
   readonly #listeners = new Set<(status: RaftStatus) => void>();

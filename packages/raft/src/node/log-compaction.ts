@@ -11,10 +11,10 @@
  * A leader also keeps the entries after a snapshot in memory, until the follower has caught up.
  * Otherwise a transfer that outlasts the log would be followed by another one, and so on.
  */
-import type { LogIndex } from "../core/types.js";
-import type { LogStorage } from "../storage/log-storage.js";
-import type { MemberHost } from "./member-host.js";
-import { CATCH_UP_BYTES, SNAPSHOT_BYTES } from "./raft-node-options.js";
+import type { LogIndex } from "../core/types.ts";
+import type { LogStorage } from "../storage/log-storage.ts";
+import type { MemberHost } from "./member-host.ts";
+import { CATCH_UP_BYTES, SNAPSHOT_BYTES } from "./raft-node-options.ts";
 
 /** Minimum time for which entries are kept if a snapshot is small. */
 const RECENT_MS = 60_000;

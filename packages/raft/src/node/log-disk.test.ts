@@ -3,9 +3,9 @@
  * turn.
  */
 import { describe, expect, it } from "vitest";
-import type { LogStorage } from "../storage/log-storage.js";
-import { MemoryLogStorage } from "../storage/memory-log-storage.js";
-import { LogDisk } from "./log-disk.js";
+import type { LogStorage } from "../storage/log-storage.ts";
+import { MemoryLogStorage } from "../storage/memory-log-storage.ts";
+import { LogDisk } from "./log-disk.ts";
 
 /** A disk whose appends finish when the test decides. */
 function slowDisk() {

@@ -4,8 +4,8 @@
  * this thread, and followers answer more slowly than the disk. In measurements, this order made the
  * median put 14 % faster.
  */
-import type { LogBatch, LogStorage } from "../storage/log-storage.js";
-import type { RaftNodeDependencies } from "./raft-node-options.js";
+import type { LogBatch, LogStorage } from "../storage/log-storage.ts";
+import type { RaftNodeDependencies } from "./raft-node-options.ts";
 
 export class LogDisk {
   readonly #storage: LogStorage;

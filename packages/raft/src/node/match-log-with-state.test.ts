@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { LogStorageError } from "../storage/log-storage.js";
-import { MemoryLogStorage } from "../storage/memory-log-storage.js";
-import { matchLogWithState } from "./match-log-with-state.js";
-import type { StateMachine } from "./state-machine.js";
+import { LogStorageError } from "../storage/log-storage.ts";
+import { MemoryLogStorage } from "../storage/memory-log-storage.ts";
+import { matchLogWithState } from "./match-log-with-state.ts";
+import type { StateMachine } from "./state-machine.ts";
 
 /** A log that was truncated after entry 10. */
 function truncatedLog(): MemoryLogStorage {

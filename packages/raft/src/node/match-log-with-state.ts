@@ -1,7 +1,7 @@
 /** Makes the log and the state machine consistent again after a crash. */
-import type { RestoredState } from "../core/raw-node.js";
-import { LogStorageError } from "../storage/log-storage.js";
-import type { RaftNodeDependencies } from "./raft-node-options.js";
+import type { RestoredState } from "../core/raw-node.ts";
+import { LogStorageError } from "../storage/log-storage.ts";
+import type { RaftNodeDependencies } from "./raft-node-options.ts";
 
 /**
  * Rejects with `LogStorageError` if the state machine ends before the log begins. No crash can

@@ -1,9 +1,9 @@
 /** The interface that a node offers to its parts (snapshots, compaction). */
 import type { TaskGroup } from "@sagong/base";
-import type { RawNode } from "../core/raw-node.js";
-import type { LogDisk } from "./log-disk.js";
-import type { PendingApplies } from "./pending-applies.js";
-import type { RaftNodeDependencies, RaftNodeOptions } from "./raft-node-options.js";
+import type { RawNode } from "../core/raw-node.ts";
+import type { LogDisk } from "./log-disk.ts";
+import type { PendingApplies } from "./pending-applies.ts";
+import type { RaftNodeDependencies, RaftNodeOptions } from "./raft-node-options.ts";
 
 export interface MemberHost {
   readonly options: RaftNodeOptions;

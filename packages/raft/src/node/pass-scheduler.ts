@@ -2,7 +2,7 @@
  * Schedules the node's passes, either right after the current operation or in the next turn of the
  * event loop. Several requests are merged into one pass.
  */
-import type { RaftNodeDependencies } from "./raft-node-options.js";
+import type { RaftNodeDependencies } from "./raft-node-options.ts";
 
 export class PassScheduler {
   readonly #dependencies: Pick<RaftNodeDependencies, "defer" | "afterCurrent">;

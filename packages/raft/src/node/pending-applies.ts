@@ -3,8 +3,8 @@
  * event loop applies a limited number of bytes, so that a member that is catching up still hears
  * its leader.
  */
-import type { Entry } from "../core/types.js";
-import type { StateMachine } from "./state-machine.js";
+import type { Entry } from "../core/types.ts";
+import type { StateMachine } from "./state-machine.ts";
 
 /** Maximum bytes per turn: about 10 ms of small requests. An entry is passed on as a whole, however large it is. */
 const TURN_BYTES = 262_144;

@@ -1,11 +1,11 @@
 /** The options and dependencies of a member. */
 import type { Clock, Logger, Random } from "@sagong/base";
-import { RAFT_DEFAULTS, type RaftConfig } from "../core/raft-config.js";
-import type { IdleFollowerLimits } from "../core/idle-follower.js";
-import type { LogPosition, NodeId } from "../core/types.js";
-import type { LogStorage } from "../storage/log-storage.js";
-import type { Transport } from "../transport/transport.js";
-import type { StateMachine } from "./state-machine.js";
+import { RAFT_DEFAULTS, type RaftConfig } from "../core/raft-config.ts";
+import type { IdleFollowerLimits } from "../core/idle-follower.ts";
+import type { LogPosition, NodeId } from "../core/types.ts";
+import type { LogStorage } from "../storage/log-storage.ts";
+import type { Transport } from "../transport/transport.ts";
+import type { StateMachine } from "./state-machine.ts";
 
 export interface RaftNodeOptions {
   readonly nodeId: NodeId;

@@ -2,9 +2,9 @@
  * The interface of a running raft member for its owner (kv's member). The implementation is in this
  * folder: one loop that feeds the pure core and carries out its effects.
  */
-import type { MemberChange } from "../core/configuration-change.js";
-import type { LogIndex, LogPosition, NodeId, Term } from "../core/types.js";
-import type { RaftRole, RaftView } from "./raft-view.js";
+import type { MemberChange } from "../core/configuration-change.ts";
+import type { LogIndex, LogPosition, NodeId, Term } from "../core/types.ts";
+import type { RaftRole, RaftView } from "./raft-view.ts";
 
 export interface RaftStatus {
   readonly nodeId: NodeId;

@@ -3,7 +3,7 @@
  * the live state, not a copy: looking costs the member nothing, and every change is visible.
  * Callers must only read it. Each start of a member has its own view.
  */
-import type { ConfState, Entry, LogIndex, NodeId, SnapshotMetadata, Term } from "../core/types.js";
+import type { ConfState, Entry, LogIndex, NodeId, SnapshotMetadata, Term } from "../core/types.ts";
 
 export type RaftRole = "follower" | "pre-candidate" | "candidate" | "leader";
 

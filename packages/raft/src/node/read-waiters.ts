@@ -6,9 +6,9 @@
  * not match a new request, whose reads may have to see more.
  * W2 a reader only joins a request that has not been sent yet.
  */
-import { ReadIndexRefusedError } from "../core/errors.js";
-import type { ReadAnswer } from "../core/leader-reads.js";
-import type { LogIndex } from "../core/types.js";
+import { ReadIndexRefusedError } from "../core/errors.ts";
+import type { ReadAnswer } from "../core/leader-reads.ts";
+import type { LogIndex } from "../core/types.ts";
 
 interface Waiter {
   resolve(index: LogIndex): void;

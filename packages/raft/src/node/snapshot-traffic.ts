@@ -4,11 +4,11 @@
  * and a slow snapshot takes minutes. The member pauses only while the snapshot replaces its state.
  */
 import { errorText } from "@sagong/base";
-import type { SnapshotNeeded } from "../core/message.js";
-import type { SnapshotMetadata } from "../core/types.js";
-import type { IncomingSnapshot } from "../transport/transport.js";
-import type { MemberHost } from "./member-host.js";
-import { SnapshotRefusedError } from "./state-machine.js";
+import type { SnapshotNeeded } from "../core/message.ts";
+import type { SnapshotMetadata } from "../core/types.ts";
+import type { IncomingSnapshot } from "../transport/transport.ts";
+import type { MemberHost } from "./member-host.ts";
+import { SnapshotRefusedError } from "./state-machine.ts";
 
 /**
  * Maximum number of snapshots sent at once. Each one reads the whole database while clients wait,

@@ -3,25 +3,25 @@
  */
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { describe, expect, it, vi } from "vitest";
-import type { RaftLog } from "../core/log.js";
-import type { Message } from "../core/message.js";
-import type { Entry, LogIndex, SnapshotMetadata, Term } from "../core/types.js";
-import type { LogStorage, StoredLog } from "../storage/log-storage.js";
-import { MemoryLogStorage } from "../storage/memory-log-storage.js";
-import { entry } from "../testing/log-storage-suite.js";
+import type { RaftLog } from "../core/log.ts";
+import type { Message } from "../core/message.ts";
+import type { Entry, LogIndex, SnapshotMetadata, Term } from "../core/types.ts";
+import type { LogStorage, StoredLog } from "../storage/log-storage.ts";
+import { MemoryLogStorage } from "../storage/memory-log-storage.ts";
+import { entry } from "../testing/log-storage-suite.ts";
 import type {
   IncomingSnapshot,
   OutgoingSnapshot,
   Transport,
   TransportReceiver,
-} from "../transport/transport.js";
-import type { RaftNode } from "./raft-node.js";
-import { startRaftNode } from "./start-raft-node.js";
+} from "../transport/transport.ts";
+import type { RaftNode } from "./raft-node.ts";
+import { startRaftNode } from "./start-raft-node.ts";
 import {
   SnapshotRefusedError,
   type StateMachine,
   type StateMachineSnapshot,
-} from "./state-machine.js";
+} from "./state-machine.ts";
 
 const VOTERS = [1n, 2n, 3n];
 const confState = { voters: VOTERS };

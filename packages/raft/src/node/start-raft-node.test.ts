@@ -4,15 +4,15 @@ import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createServer, type RpcServer } from "@sagong/rpc";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { readChange } from "../core/configuration-change.js";
-import { proposalsOf } from "../core/proposal-batch.js";
-import type { ConfState, Entry, LogIndex, NodeId, SnapshotMetadata, Term } from "../core/types.js";
-import { nodeLogFiles } from "../disk/node-log-files.js";
-import { WriteAheadLog } from "../storage/write-ahead-log.js";
-import { RpcTransport } from "../transport/rpc-transport.js";
-import type { RaftNode } from "./raft-node.js";
-import { startRaftNode } from "./start-raft-node.js";
-import type { StateMachine, StateMachineSnapshot } from "./state-machine.js";
+import { readChange } from "../core/configuration-change.ts";
+import { proposalsOf } from "../core/proposal-batch.ts";
+import type { ConfState, Entry, LogIndex, NodeId, SnapshotMetadata, Term } from "../core/types.ts";
+import { nodeLogFiles } from "../disk/node-log-files.ts";
+import { WriteAheadLog } from "../storage/write-ahead-log.ts";
+import { RpcTransport } from "../transport/rpc-transport.ts";
+import type { RaftNode } from "./raft-node.ts";
+import { startRaftNode } from "./start-raft-node.ts";
+import type { StateMachine, StateMachineSnapshot } from "./state-machine.ts";
 
 /** A state machine that keeps a list of texts. Its snapshot is the list. */
 class TextStateMachine implements StateMachine {

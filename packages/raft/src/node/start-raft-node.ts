@@ -14,37 +14,37 @@
  * Owns the log storage, the transport and the ticks. Drives the state machine, but does not own it.
  */
 import { errorText, randomBelow, TaskGroup } from "@sagong/base";
-import { ProposalRefusedError, ReadIndexRefusedError } from "../core/errors.js";
-import type { MemberChange } from "../core/configuration-change.js";
-import { isLogSlow } from "../core/disk-waits.js";
-import type { Message, Propose } from "../core/message.js";
-import { RawNode, type RestoredState } from "../core/raw-node.js";
-import type { Ready } from "../core/ready.js";
-import type { LogIndex, LogPosition, NodeId } from "../core/types.js";
-import { CommitNotices } from "./commit-notices.js";
-import { DelayedAppends } from "./delayed-appends.js";
-import { DelayedApplies } from "./delayed-applies.js";
-import { DelayedHeartbeats } from "./delayed-heartbeats.js";
-import { DiskWatch } from "./disk-watch.js";
-import { FirstElection } from "./first-election.js";
-import { SnapshotTransfers } from "./snapshot-traffic.js";
-import { LeaderTracker } from "./leader-watch.js";
-import { LogCompaction } from "./log-compaction.js";
-import { LogDisk } from "./log-disk.js";
-import type { MemberHost } from "./member-host.js";
-import { PendingApplies } from "./pending-applies.js";
+import { ProposalRefusedError, ReadIndexRefusedError } from "../core/errors.ts";
+import type { MemberChange } from "../core/configuration-change.ts";
+import { isLogSlow } from "../core/disk-waits.ts";
+import type { Message, Propose } from "../core/message.ts";
+import { RawNode, type RestoredState } from "../core/raw-node.ts";
+import type { Ready } from "../core/ready.ts";
+import type { LogIndex, LogPosition, NodeId } from "../core/types.ts";
+import { CommitNotices } from "./commit-notices.ts";
+import { DelayedAppends } from "./delayed-appends.ts";
+import { DelayedApplies } from "./delayed-applies.ts";
+import { DelayedHeartbeats } from "./delayed-heartbeats.ts";
+import { DiskWatch } from "./disk-watch.ts";
+import { FirstElection } from "./first-election.ts";
+import { SnapshotTransfers } from "./snapshot-traffic.ts";
+import { LeaderTracker } from "./leader-watch.ts";
+import { LogCompaction } from "./log-compaction.ts";
+import { LogDisk } from "./log-disk.ts";
+import type { MemberHost } from "./member-host.ts";
+import { PendingApplies } from "./pending-applies.ts";
 import {
   raftConfig,
   type RaftNodeDependencies,
   type RaftNodeOptions,
-} from "./raft-node-options.js";
-import type { RaftNode, RaftStatus } from "./raft-node.js";
-import type { RaftView } from "./raft-view.js";
-import { ReadWaiters } from "./read-waiters.js";
-import { matchLogWithState } from "./match-log-with-state.js";
-import { PassScheduler } from "./pass-scheduler.js";
-import { Ticker } from "./ticker.js";
-import { WaitingProposals } from "./waiting-proposals.js";
+} from "./raft-node-options.ts";
+import type { RaftNode, RaftStatus } from "./raft-node.ts";
+import type { RaftView } from "./raft-view.ts";
+import { ReadWaiters } from "./read-waiters.ts";
+import { matchLogWithState } from "./match-log-with-state.ts";
+import { PassScheduler } from "./pass-scheduler.ts";
+import { Ticker } from "./ticker.ts";
+import { WaitingProposals } from "./waiting-proposals.ts";
 
 /**
  * With fewer bytes in flight than this (a dozen small requests), waiting for a larger batch is not

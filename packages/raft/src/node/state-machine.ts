@@ -3,7 +3,7 @@
  * members that are too far behind. kv's member implements it. Raft's own tests use an in-memory
  * implementation.
  */
-import type { ConfState, Entry, LogIndex, SnapshotMetadata, Term } from "../core/types.js";
+import type { ConfState, Entry, LogIndex, SnapshotMetadata, Term } from "../core/types.ts";
 
 export interface StateMachine {
   /** Index of the last applied entry. Valid right after opening, too. */

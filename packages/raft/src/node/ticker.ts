@@ -8,8 +8,8 @@
  *    suspect the leader then, and only a prompt heartbeat prevents their election.
  */
 import type { Timer } from "@sagong/base";
-import type { DiskWatch } from "./disk-watch.js";
-import type { MemberHost } from "./member-host.js";
+import type { DiskWatch } from "./disk-watch.ts";
+import type { MemberHost } from "./member-host.ts";
 
 /** After a pause, the process must not count a whole election timeout of ticks at once. */
 const MAX_TICKS_AT_ONCE = 2;

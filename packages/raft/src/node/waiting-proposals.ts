@@ -4,9 +4,9 @@
  * dropped after a while.
  */
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import { ProposalRefusedError } from "../core/errors.js";
-import type { Propose } from "../core/message.js";
-import { ProposalQueue } from "../core/proposal-batch.js";
+import { ProposalRefusedError } from "../core/errors.ts";
+import type { Propose } from "../core/message.ts";
+import { ProposalQueue } from "../core/proposal-batch.ts";
 
 /** Maximum size of all waiting proposals. More are refused. */
 const WAITING_BYTES_MAX = 67_108_864;

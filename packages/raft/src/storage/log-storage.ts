@@ -3,7 +3,7 @@
  * to which the state machine has everything. The file and in-memory implementations pass the same
  * test suite.
  */
-import type { Entry, HardState, LogIndex, SnapshotMetadata } from "../core/types.js";
+import type { Entry, HardState, LogIndex, SnapshotMetadata } from "../core/types.ts";
 
 export interface LogBatch {
   readonly hardState?: HardState | undefined;

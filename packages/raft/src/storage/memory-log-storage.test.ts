@@ -1,5 +1,5 @@
-import { INITIAL, logStorageSuite } from "../testing/log-storage-suite.js";
-import { MemoryLogStorage } from "./memory-log-storage.js";
+import { INITIAL, logStorageSuite } from "../testing/log-storage-suite.ts";
+import { MemoryLogStorage } from "./memory-log-storage.ts";
 
 logStorageSuite("MemoryLogStorage", async () => {
   let last = MemoryLogStorage.create(INITIAL);

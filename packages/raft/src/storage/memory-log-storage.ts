@@ -1,5 +1,5 @@
 /** The log in memory, for tests and simulations; durable as long as the object lives. */
-import type { Entry, SnapshotMetadata } from "../core/types.js";
+import type { Entry, SnapshotMetadata } from "../core/types.ts";
 import {
   EMPTY_HARD_STATE,
   type LogBatch,
@@ -7,7 +7,7 @@ import {
   LogStorageError,
   mergeEntries,
   type StoredLog,
-} from "./log-storage.js";
+} from "./log-storage.ts";
 
 export class MemoryLogStorage implements LogStorage {
   #log: StoredLog;

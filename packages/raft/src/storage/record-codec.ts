@@ -1,12 +1,12 @@
 /** Converts between the core's types and the generated messages of proto/sagong/raft.proto. */
-import { toOwnedBytes } from "../core/own-bytes.js";
-import type { ConfState, Entry, HardState, SnapshotMetadata } from "../core/types.js";
+import { toOwnedBytes } from "../core/own-bytes.ts";
+import type { ConfState, Entry, HardState, SnapshotMetadata } from "../core/types.ts";
 import {
   HardState as HardStateMessage,
   type LogEntry,
   LogEntryType,
   Snapshot as SnapshotMessage,
-} from "../gen/raft.js";
+} from "../gen/raft.ts";
 
 export function entryToMessage(entry: Entry): LogEntry {
   const type = entry.kind === "conf-change" ? LogEntryType.CONF_CHANGE : LogEntryType.NORMAL;

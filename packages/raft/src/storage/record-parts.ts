@@ -5,9 +5,9 @@
  */
 import { totalByteLength } from "@sagong/base";
 import { Writer } from "@sagong/rpc/message";
-import type { Entry } from "../core/types.js";
-import { type LogEntry, LogRecord } from "../gen/raft.js";
-import { entryToMessage } from "./record-codec.js";
+import type { Entry } from "../core/types.ts";
+import { type LogEntry, LogRecord } from "../gen/raft.ts";
+import { entryToMessage } from "./record-codec.ts";
 
 /** Data below this size is copied, because copying is cheaper than a separate part. */
 const LARGE_BYTES = 4_096;

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { patternBytes } from "@sagong/base/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { nodeLogFiles } from "../disk/node-log-files.js";
-import { SegmentFile } from "./segment-file.js";
+import { nodeLogFiles } from "../disk/node-log-files.ts";
+import { SegmentFile } from "./segment-file.ts";
 
 let dir: string;
 beforeEach(() => {

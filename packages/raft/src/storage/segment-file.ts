@@ -11,7 +11,7 @@
  * prepared.
  */
 import { totalByteLength, hasCode } from "@sagong/base";
-import type { LogFile, LogFiles } from "./log-files.js";
+import type { LogFile, LogFiles } from "./log-files.ts";
 
 interface SegmentFileOptions {
   readonly files: LogFiles;

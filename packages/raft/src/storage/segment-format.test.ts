@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { HEAD_BYTES, MAX_RECORD_BYTES, recordHead, scanRecords } from "./segment-format.js";
+import { HEAD_BYTES, MAX_RECORD_BYTES, recordHead, scanRecords } from "./segment-format.ts";
 
 const encodeRecord = (one: Uint8Array): Uint8Array => Buffer.concat([recordHead([one]), one]);
 const payload = (length: number, byte: number): Uint8Array => new Uint8Array(length).fill(byte);

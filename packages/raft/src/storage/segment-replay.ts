@@ -1,15 +1,15 @@
 /** Rebuilds the log from the records of its segments. */
 import { MessageDecodeError } from "@sagong/rpc/message";
-import type { Entry, HardState, LogIndex, SnapshotMetadata } from "../core/types.js";
-import { LogRecord } from "../gen/raft.js";
-import { ENTRY_FORMAT } from "./entry-format.js";
-import { EMPTY_HARD_STATE, LogStorageError, mergeEntries, type StoredLog } from "./log-storage.js";
+import type { Entry, HardState, LogIndex, SnapshotMetadata } from "../core/types.ts";
+import { LogRecord } from "../gen/raft.ts";
+import { ENTRY_FORMAT } from "./entry-format.ts";
+import { EMPTY_HARD_STATE, LogStorageError, mergeEntries, type StoredLog } from "./log-storage.ts";
 import {
   entryViewOf,
   hardStateFromMessage,
   snapshotFromMessage,
   toOwnedEntry,
-} from "./record-codec.js";
+} from "./record-codec.ts";
 
 interface ReplayOptions {
   readonly dir: string;

@@ -8,14 +8,14 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { entry, INITIAL, logStorageSuite } from "../testing/log-storage-suite.js";
-import type { Entry } from "../core/types.js";
-import { nodeLogFiles } from "../disk/node-log-files.js";
-import { LogIdentity, LogRecord } from "../gen/raft.js";
-import { WriteAheadLog } from "./write-ahead-log.js";
-import { entryFromMessage } from "./record-codec.js";
-import { encodeLogRecord } from "./record-parts.js";
-import { recordHead } from "./segment-format.js";
+import { entry, INITIAL, logStorageSuite } from "../testing/log-storage-suite.ts";
+import type { Entry } from "../core/types.ts";
+import { nodeLogFiles } from "../disk/node-log-files.ts";
+import { LogIdentity, LogRecord } from "../gen/raft.ts";
+import { WriteAheadLog } from "./write-ahead-log.ts";
+import { entryFromMessage } from "./record-codec.ts";
+import { encodeLogRecord } from "./record-parts.ts";
+import { recordHead } from "./segment-format.ts";
 
 const options = (dir: string) => ({
   files: nodeLogFiles(dir),

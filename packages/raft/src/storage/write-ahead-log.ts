@@ -11,21 +11,21 @@
  * F4 after a failed write or fsync this object writes nothing more.
  */
 import { errorText } from "@sagong/base";
-import type { HardState, LogIndex, SnapshotMetadata } from "../core/types.js";
-import { ENTRY_FORMAT } from "./entry-format.js";
-import type { LogFiles } from "./log-files.js";
+import type { HardState, LogIndex, SnapshotMetadata } from "../core/types.ts";
+import { ENTRY_FORMAT } from "./entry-format.ts";
+import type { LogFiles } from "./log-files.ts";
 import {
   type CompactOptions,
   type LogBatch,
   type LogStorage,
   LogStorageError,
   type StoredLog,
-} from "./log-storage.js";
-import { hardStateToMessage, snapshotToMessage } from "./record-codec.js";
-import { encodeLogRecord } from "./record-parts.js";
-import { SegmentFile } from "./segment-file.js";
-import { recordHead, scanRecords } from "./segment-format.js";
-import { SegmentReplay } from "./segment-replay.js";
+} from "./log-storage.ts";
+import { hardStateToMessage, snapshotToMessage } from "./record-codec.ts";
+import { encodeLogRecord } from "./record-parts.ts";
+import { SegmentFile } from "./segment-file.ts";
+import { recordHead, scanRecords } from "./segment-format.ts";
+import { SegmentReplay } from "./segment-replay.ts";
 
 export interface WriteAheadLogOptions {
   readonly files: LogFiles;

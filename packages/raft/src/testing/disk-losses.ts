@@ -2,10 +2,10 @@
  * Members of a simulated group that lose their whole disk and rejoin, as in
  * core/rejoin-after-disk-loss.ts.
  */
-import { furthestLogPoint } from "../core/rejoin-after-disk-loss.js";
-import type { LogPosition } from "../core/types.js";
-import { pick } from "./pick.js";
-import type { SimulatedGroup, SimulatedMember } from "./simulated-member.js";
+import { furthestLogPoint } from "../core/rejoin-after-disk-loss.ts";
+import type { LogPosition } from "../core/types.ts";
+import { pick } from "./pick.ts";
+import type { SimulatedGroup, SimulatedMember } from "./simulated-member.ts";
 
 const NOTHING: LogPosition = { term: 0, lastTerm: 0, lastIndex: 0 };
 

@@ -1,3 +1,3 @@
-export { entry, INITIAL, logStorageSuite } from "./log-storage-suite.js";
-export { logFilesSuite } from "./log-files-suite.js";
-export { simulate } from "./simulation.js";
+export { entry, INITIAL, logStorageSuite } from "./log-storage-suite.ts";
+export { logFilesSuite } from "./log-files-suite.ts";
+export { simulate } from "./simulation.ts";

@@ -2,7 +2,7 @@
 import { assert, hasCode } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { LogFile, LogFiles } from "../storage/log-files.js";
+import type { LogFile, LogFiles } from "../storage/log-files.ts";
 
 export interface LogFilesFixture {
   /** An empty folder. */

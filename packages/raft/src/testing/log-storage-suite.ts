@@ -1,8 +1,8 @@
 /** The tests that every `LogStorage` must pass. `reopen` simulates a restart of the process. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Entry, SnapshotMetadata } from "../core/types.js";
-import { EMPTY_HARD_STATE, type LogStorage, type StoredLog } from "../storage/log-storage.js";
+import type { Entry, SnapshotMetadata } from "../core/types.ts";
+import { EMPTY_HARD_STATE, type LogStorage, type StoredLog } from "../storage/log-storage.ts";
 
 export interface LogStorageFixture {
   open(): Promise<LogStorage>;

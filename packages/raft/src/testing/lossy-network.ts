@@ -1,7 +1,7 @@
 /** The network of a simulated group: it drops, repeats, reorders and delays messages, and connections break. */
 import { type Random, randomBelow } from "@sagong/base";
-import type { Message } from "../core/message.js";
-import type { NodeId } from "../core/types.js";
+import type { Message } from "../core/message.ts";
+import type { NodeId } from "../core/types.ts";
 
 /** Maximum number of messages in transit. The oldest are lost first. */
 const CAPACITY = 1000;

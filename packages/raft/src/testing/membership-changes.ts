@@ -4,12 +4,12 @@
  * the leader makes these changes.
  */
 import { randomBelow } from "@sagong/base";
-import type { MemberChange } from "../core/configuration-change.js";
-import { ProposalRefusedError } from "../core/errors.js";
-import type { RawNode } from "../core/raw-node.js";
-import type { NodeId } from "../core/types.js";
-import { pick } from "./pick.js";
-import type { SimulatedGroup, SimulatedMember } from "./simulated-member.js";
+import type { MemberChange } from "../core/configuration-change.ts";
+import { ProposalRefusedError } from "../core/errors.ts";
+import type { RawNode } from "../core/raw-node.ts";
+import type { NodeId } from "../core/types.ts";
+import { pick } from "./pick.ts";
+import type { SimulatedGroup, SimulatedMember } from "./simulated-member.ts";
 
 /** Maximum number of members beyond the original group size. */
 const ADDED_MAX = 2;

@@ -1,3 +1,3 @@
 /** The parsers that `npm run fuzz` tests, with their writers. */
-export * as raftMessages from "../gen/raft.js";
-export { recordHead, scanRecords } from "../storage/segment-format.js";
+export * as raftMessages from "../gen/raft.ts";
+export { recordHead, scanRecords } from "../storage/segment-format.ts";

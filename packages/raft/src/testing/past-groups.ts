@@ -1,9 +1,9 @@
 /**
  * Derives a simulated group's past configurations from the entries that a member has applied. Pure.
  */
-import { Configuration } from "../core/configuration.js";
-import { readChange } from "../core/configuration-change.js";
-import type { ConfState, Entry, NodeId } from "../core/types.js";
+import { Configuration } from "../core/configuration.ts";
+import { readChange } from "../core/configuration-change.ts";
+import type { ConfState, Entry, NodeId } from "../core/types.ts";
 
 export class ConfStateHistory {
   readonly founders: ConfState;

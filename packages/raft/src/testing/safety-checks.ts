@@ -4,9 +4,9 @@
  * applied before they began.
  */
 import { assert } from "@sagong/base";
-import type { RawNode } from "../core/raw-node.js";
-import type { Ready } from "../core/ready.js";
-import type { Entry, NodeId } from "../core/types.js";
+import type { RawNode } from "../core/raw-node.ts";
+import type { Ready } from "../core/ready.ts";
+import type { Entry, NodeId } from "../core/types.ts";
 
 interface PendingRead {
   readonly member: NodeId;

@@ -1,10 +1,10 @@
 /** One member of a simulated group: its RawNode, its disk and its state machine. */
 import { type Random, randomBelow } from "@sagong/base";
-import type { IdleFollowerLimits } from "../core/idle-follower.js";
-import { RAFT_DEFAULTS } from "../core/raft-config.js";
-import { RawNode } from "../core/raw-node.js";
-import type { Ready } from "../core/ready.js";
-import { isBehind } from "../core/rejoin-after-disk-loss.js";
+import type { IdleFollowerLimits } from "../core/idle-follower.ts";
+import { RAFT_DEFAULTS } from "../core/raft-config.ts";
+import { RawNode } from "../core/raw-node.ts";
+import type { Ready } from "../core/ready.ts";
+import { isBehind } from "../core/rejoin-after-disk-loss.ts";
 import type {
   ConfState,
   Entry,
@@ -12,9 +12,9 @@ import type {
   LogPosition,
   NodeId,
   SnapshotMetadata,
-} from "../core/types.js";
-import { mergeEntries } from "../storage/log-storage.js";
-import type { ConfStateHistory } from "./past-groups.js";
+} from "../core/types.ts";
+import { mergeEntries } from "../storage/log-storage.ts";
+import type { ConfStateHistory } from "./past-groups.ts";
 
 /** The state that all members share. */
 export interface SimulatedGroup {

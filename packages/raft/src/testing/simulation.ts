@@ -15,18 +15,18 @@
  * file formats, real time.
  */
 import { assert, randomBelow, seededRandom } from "@sagong/base";
-import { Configuration } from "../core/configuration.js";
-import { ProposalRefusedError, ReadIndexRefusedError } from "../core/errors.js";
-import type { Message } from "../core/message.js";
-import { RAFT_DEFAULTS } from "../core/raft-config.js";
-import type { ConfState, Entry, NodeId } from "../core/types.js";
-import { mayLoseDisk, mayStart } from "./disk-losses.js";
-import { LossyNetwork } from "./lossy-network.js";
-import { changeMembers, isLeaving } from "./membership-changes.js";
-import { ConfStateHistory } from "./past-groups.js";
-import { pick } from "./pick.js";
-import { SafetyChecks } from "./safety-checks.js";
-import { NOBODY, type SimulatedGroup, SimulatedMember } from "./simulated-member.js";
+import { Configuration } from "../core/configuration.ts";
+import { ProposalRefusedError, ReadIndexRefusedError } from "../core/errors.ts";
+import type { Message } from "../core/message.ts";
+import { RAFT_DEFAULTS } from "../core/raft-config.ts";
+import type { ConfState, Entry, NodeId } from "../core/types.ts";
+import { mayLoseDisk, mayStart } from "./disk-losses.ts";
+import { LossyNetwork } from "./lossy-network.ts";
+import { changeMembers, isLeaving } from "./membership-changes.ts";
+import { ConfStateHistory } from "./past-groups.ts";
+import { pick } from "./pick.ts";
+import { SafetyChecks } from "./safety-checks.ts";
+import { NOBODY, type SimulatedGroup, SimulatedMember } from "./simulated-member.ts";
 
 export interface SimulationOptions {
   readonly seed: number;

@@ -12,8 +12,8 @@
  */
 import type { Clock, Timer } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
-import type { SnapshotChunk, SnapshotHeader, SnapshotResult } from "../gen/raft.js";
-import { GIVE_UP_MS } from "./outgoing-snapshot.js";
+import type { SnapshotChunk, SnapshotHeader, SnapshotResult } from "../gen/raft.ts";
+import { GIVE_UP_MS } from "./outgoing-snapshot.ts";
 
 /** Installs the bytes. Resolves when they are installed. */
 type InstallSnapshot = (chunks: AsyncIterable<Uint8Array>) => Promise<void>;

@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Message } from "../core/message.js";
-import type { Entry } from "../core/types.js";
-import { MessageBatch } from "../gen/raft.js";
-import { encodeMessages, messageFromWire } from "./message-codec.js";
+import type { Message } from "../core/message.ts";
+import type { Entry } from "../core/types.ts";
+import { MessageBatch } from "../gen/raft.ts";
+import { encodeMessages, messageFromWire } from "./message-codec.ts";
 
 const counter = fc.oneof(fc.nat(300), fc.integer({ min: 2 ** 31, max: Number.MAX_SAFE_INTEGER }));
 const id = fc.bigInt({ min: 1n, max: 2n ** 64n - 1n });

@@ -5,10 +5,10 @@
  */
 import { unreachable } from "@sagong/base";
 import { EncodedMessage } from "@sagong/rpc";
-import type { Message } from "../core/message.js";
-import { type LogEntry, MessageBatch, PeerMessage, PeerMessageKind } from "../gen/raft.js";
-import { checkTermOrIndex, entryFromMessage, entryToMessage } from "../storage/record-codec.js";
-import { hasLargeEntry, isLarge, pushEntry, pushField } from "../storage/record-parts.js";
+import type { Message } from "../core/message.ts";
+import { type LogEntry, MessageBatch, PeerMessage, PeerMessageKind } from "../gen/raft.ts";
+import { checkTermOrIndex, entryFromMessage, entryToMessage } from "../storage/record-codec.ts";
+import { hasLargeEntry, isLarge, pushEntry, pushField } from "../storage/record-parts.ts";
 
 type Kinds = typeof PeerMessageKind;
 type Mutable<T> = { -readonly [Name in keyof T]: T[Name] };

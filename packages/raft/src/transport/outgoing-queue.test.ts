@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Message } from "../core/message.js";
-import { OutgoingQueue } from "./outgoing-queue.js";
+import type { Message } from "../core/message.ts";
+import { OutgoingQueue } from "./outgoing-queue.ts";
 
 const envelope = { from: 1n, to: 2n, term: 1 };
 const append = (bytes: number, prevIndex = 0): Message => ({

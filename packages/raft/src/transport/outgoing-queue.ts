@@ -1,5 +1,5 @@
 /** Messages that a peer's stream has not accepted yet, limited by number and by bytes. */
-import type { Message } from "../core/message.js";
+import type { Message } from "../core/message.ts";
 
 /** Maximum number of messages, as in etcd's buffer for one stream. */
 const MESSAGES_MAX = 4_096;

@@ -1,8 +1,8 @@
 import { VirtualClock } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { expect, it } from "vitest";
-import { SnapshotHeader } from "../gen/raft.js";
-import { GIVE_UP_MS, sendSnapshot } from "./outgoing-snapshot.js";
+import { SnapshotHeader } from "../gen/raft.ts";
+import { GIVE_UP_MS, sendSnapshot } from "./outgoing-snapshot.ts";
 
 const STEP_MS = 250;
 

@@ -13,7 +13,7 @@
  */
 import { type Clock, delay } from "@sagong/base";
 import { type DuplexCall, RpcError, StatusCode } from "@sagong/rpc";
-import type { SnapshotChunk, SnapshotHeader, SnapshotResult } from "../gen/raft.js";
+import type { SnapshotChunk, SnapshotHeader, SnapshotResult } from "../gen/raft.ts";
 
 export type SnapshotCall = DuplexCall<SnapshotChunk, SnapshotResult>;
 

@@ -2,8 +2,8 @@ import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import type { Channel } from "@sagong/rpc";
 import { describe, expect, it, vi } from "vitest";
-import { ExchangeAck } from "../gen/raft.js";
-import { PeerLink } from "./peer-link.js";
+import { ExchangeAck } from "../gen/raft.ts";
+import { PeerLink } from "./peer-link.ts";
 
 describe("PeerLink", () => {
   it("cancels a stream's probe call when the stream ends, even after repeated breaks", async () => {

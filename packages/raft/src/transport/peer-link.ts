@@ -18,11 +18,11 @@ import {
   sleep,
 } from "@sagong/base";
 import { type Channel, HealthCheckRequest, HealthService, RpcError, StatusCode } from "@sagong/rpc";
-import type { Message } from "../core/message.js";
-import type { NodeId } from "../core/types.js";
-import { ENTRY_FORMAT } from "../storage/entry-format.js";
-import { PeerStream } from "./peer-stream.js";
-import type { PeerAddress, PeerCheck } from "./transport.js";
+import type { Message } from "../core/message.ts";
+import type { NodeId } from "../core/types.ts";
+import { ENTRY_FORMAT } from "../storage/entry-format.ts";
+import { PeerStream } from "./peer-stream.ts";
+import type { PeerAddress, PeerCheck } from "./transport.ts";
 
 interface PeerLinkOptions {
   readonly clusterId: bigint;

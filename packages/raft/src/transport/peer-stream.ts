@@ -7,10 +7,10 @@
  * it are limited. Sending never waits.
  */
 import type { Channel, DuplexCall } from "@sagong/rpc";
-import type { Message } from "../core/message.js";
-import { type ExchangeAck, type MessageBatch, PeerService } from "../gen/raft.js";
-import { encodeMessages } from "./message-codec.js";
-import { OutgoingQueue } from "./outgoing-queue.js";
+import type { Message } from "../core/message.ts";
+import { type ExchangeAck, type MessageBatch, PeerService } from "../gen/raft.ts";
+import { encodeMessages } from "./message-codec.ts";
+import { OutgoingQueue } from "./outgoing-queue.ts";
 
 /** Maximum bytes of one batch. A single append may be as large (`maxAppendBytes`). */
 const BATCH_BYTES_MAX = 1_048_576;

@@ -2,8 +2,8 @@ import { type Logger, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { type Channel, createChannel, createServer, implement, type RpcServer } from "@sagong/rpc";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { Message } from "../core/message.js";
-import type { NodeId } from "../core/types.js";
+import type { Message } from "../core/message.ts";
+import type { NodeId } from "../core/types.ts";
 import {
   ExchangeAck,
   MessageBatch,
@@ -11,10 +11,10 @@ import {
   SnapshotChunk,
   SnapshotHeader,
   SnapshotResult,
-} from "../gen/raft.js";
-import { ENTRY_FORMAT } from "../storage/entry-format.js";
-import { encodeMessages } from "./message-codec.js";
-import { RpcTransport } from "./rpc-transport.js";
+} from "../gen/raft.ts";
+import { ENTRY_FORMAT } from "../storage/entry-format.ts";
+import { encodeMessages } from "./message-codec.ts";
+import { RpcTransport } from "./rpc-transport.ts";
 
 const CLUSTER = 9n;
 const REMOVED: NodeId = 66n;

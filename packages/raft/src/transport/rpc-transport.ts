@@ -15,8 +15,8 @@ import {
   StatusCode,
   type Transport as RpcTransportKind,
 } from "@sagong/rpc";
-import type { Message } from "../core/message.js";
-import type { NodeId } from "../core/types.js";
+import type { Message } from "../core/message.ts";
+import type { NodeId } from "../core/types.ts";
 import {
   type ExchangeAck,
   type MessageBatch,
@@ -25,24 +25,24 @@ import {
   type SnapshotChunk,
   type SnapshotHeader,
   type SnapshotResult,
-} from "../gen/raft.js";
-import { ENTRY_FORMAT } from "../storage/entry-format.js";
+} from "../gen/raft.ts";
+import { ENTRY_FORMAT } from "../storage/entry-format.ts";
 import {
   checkTermOrIndex,
   snapshotFromMessage,
   snapshotToMessage,
-} from "../storage/record-codec.js";
-import { IncomingSnapshots } from "./incoming-snapshots.js";
-import { messageFromWire } from "./message-codec.js";
-import { sendSnapshot, type SnapshotCall } from "./outgoing-snapshot.js";
-import { PeerLink } from "./peer-link.js";
+} from "../storage/record-codec.ts";
+import { IncomingSnapshots } from "./incoming-snapshots.ts";
+import { messageFromWire } from "./message-codec.ts";
+import { sendSnapshot, type SnapshotCall } from "./outgoing-snapshot.ts";
+import { PeerLink } from "./peer-link.ts";
 import type {
   OutgoingSnapshot,
   PeerAddress,
   PeerCheck,
   Transport,
   TransportReceiver,
-} from "./transport.js";
+} from "./transport.ts";
 
 /**
  * Timeouts for connections to peers. A stream to a peer carries little data back, so only silence

@@ -4,9 +4,9 @@ import { type Clock, silentLogger, VirtualClock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createServer, type RpcServer } from "@sagong/rpc";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { WINDOW_BYTES } from "./outgoing-snapshot.js";
-import { RpcTransport } from "./rpc-transport.js";
-import type { IncomingSnapshot } from "./transport.js";
+import { WINDOW_BYTES } from "./outgoing-snapshot.ts";
+import { RpcTransport } from "./rpc-transport.ts";
+import type { IncomingSnapshot } from "./transport.ts";
 
 const CHUNK_BYTES = 64 * 1024;
 const metadata = { index: 5, term: 1, confState: { voters: [1n, 2n] } };

@@ -2,8 +2,8 @@
  * The transport between members. `send` never blocks and may drop messages, because raft repeats
  * the important ones. Entries and snapshots never delay other messages, which may overtake them.
  */
-import type { Message } from "../core/message.js";
-import type { NodeId, SnapshotMetadata, Term } from "../core/types.js";
+import type { Message } from "../core/message.ts";
+import type { NodeId, SnapshotMetadata, Term } from "../core/types.ts";
 
 export interface Transport {
   /** Called by the node before any message arrives. */

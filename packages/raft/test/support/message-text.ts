@@ -1,8 +1,8 @@
 /** Parses a message from the text that `describeMessage` writes for it. */
-import { describeMessage } from "../../src/core/describe.js";
-import type { Message } from "../../src/core/message.js";
-import type { Entry, NodeId } from "../../src/core/types.js";
-import { entryOf } from "./scenario-member.js";
+import { describeMessage } from "../../src/core/describe.ts";
+import type { Message } from "../../src/core/message.ts";
+import type { Entry, NodeId } from "../../src/core/types.ts";
+import { entryOf } from "./scenario-member.ts";
 
 const HEAD = /^(\d+)→(\d+) ([a-z-]+) t(\d+) ?(.*)$/;
 

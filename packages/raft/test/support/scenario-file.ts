@@ -9,7 +9,7 @@
  *   tick 1 10
  *     1 pre-candidate t0 leader=none
  */
-import { ScenarioGroup } from "./scenario-group.js";
+import { ScenarioGroup } from "./scenario-group.ts";
 
 export interface ScenarioFile {
   readonly title: string;

@@ -35,14 +35,14 @@
  *                              reports the outcome of the snapshot that 1 sent to 2
  *   show 1                     prints the member's whole state
  */
-import { describeEntry, describeMessage } from "../../src/core/describe.js";
-import { type MemberChange, readChange } from "../../src/core/configuration-change.js";
-import type { Message } from "../../src/core/message.js";
-import type { RaftConfig } from "../../src/core/raft-config.js";
-import { furthestLogPoint } from "../../src/core/rejoin-after-disk-loss.js";
-import type { Entry, NodeId } from "../../src/core/types.js";
-import { isMessageText, parseMessage } from "./message-text.js";
-import { ScenarioMember, type StoredState } from "./scenario-member.js";
+import { describeEntry, describeMessage } from "../../src/core/describe.ts";
+import { type MemberChange, readChange } from "../../src/core/configuration-change.ts";
+import type { Message } from "../../src/core/message.ts";
+import type { RaftConfig } from "../../src/core/raft-config.ts";
+import { furthestLogPoint } from "../../src/core/rejoin-after-disk-loss.ts";
+import type { Entry, NodeId } from "../../src/core/types.ts";
+import { isMessageText, parseMessage } from "./message-text.ts";
+import { ScenarioMember, type StoredState } from "./scenario-member.ts";
 
 /** The state of a member that is printed when it changes. */
 interface MemberView {

@@ -3,13 +3,13 @@
  * entries.
  */
 import { seededRandom } from "@sagong/base";
-import { RAFT_DEFAULTS, type RaftConfig } from "../../src/core/raft-config.js";
-import { describeEntry } from "../../src/core/describe.js";
-import type { DiskWriteDurations } from "../../src/core/disk-waits.js";
-import type { ReadAnswer } from "../../src/core/leader-reads.js";
-import type { Message } from "../../src/core/message.js";
-import { RawNode } from "../../src/core/raw-node.js";
-import type { Ready } from "../../src/core/ready.js";
+import { RAFT_DEFAULTS, type RaftConfig } from "../../src/core/raft-config.ts";
+import { describeEntry } from "../../src/core/describe.ts";
+import type { DiskWriteDurations } from "../../src/core/disk-waits.ts";
+import type { ReadAnswer } from "../../src/core/leader-reads.ts";
+import type { Message } from "../../src/core/message.ts";
+import { RawNode } from "../../src/core/raw-node.ts";
+import type { Ready } from "../../src/core/ready.ts";
 import type {
   Entry,
   HardState,
@@ -18,7 +18,7 @@ import type {
   NodeId,
   SnapshotMetadata,
   Term,
-} from "../../src/core/types.js";
+} from "../../src/core/types.ts";
 
 /** The content of a member's disk before a scenario begins. */
 export interface StoredState {

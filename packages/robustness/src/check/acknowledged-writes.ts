@@ -10,16 +10,16 @@
  * that a watch or a final state reached; anything that depends on a gap.
  */
 import { addToGroup } from "@sagong/base";
-import type { History, Operation, Violation, WatchRecord } from "../history/history.js";
-import { eventRevision } from "../history/recording.js";
-import type { CheckContext, FinalState } from "./check-context.js";
-import { describeOperation } from "./describe-operation.js";
-import { describeEvents, describePair, isSameEvent, isSamePair } from "./model/compare-answers.js";
-import { evaluate } from "./model/evaluate.js";
-import { ALL_KEYS } from "./model/key-range.js";
-import type { StoreEvent } from "./model/versioned-store.js";
-import type { StoreSequence } from "./store-sequence.js";
-import { rangeOfWatch } from "./watch/watch-batches.js";
+import type { History, Operation, Violation, WatchRecord } from "../history/history.ts";
+import { eventRevision } from "../history/recording.ts";
+import type { CheckContext, FinalState } from "./check-context.ts";
+import { describeOperation } from "./describe-operation.ts";
+import { describeEvents, describePair, isSameEvent, isSamePair } from "./model/compare-answers.ts";
+import { evaluate } from "./model/evaluate.ts";
+import { ALL_KEYS } from "./model/key-range.ts";
+import type { StoreEvent } from "./model/versioned-store.ts";
+import type { StoreSequence } from "./store-sequence.ts";
+import { rangeOfWatch } from "./watch/watch-batches.ts";
 
 const GUARANTEE = "no-acknowledged-write-lost";
 

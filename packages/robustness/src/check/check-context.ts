@@ -2,9 +2,9 @@
  * Additional input for the checkers, besides the history. Every field is optional, but omitting one
  * disables some checks.
  */
-import type { KvPair } from "../history/history.js";
-import type { LeaseBounds } from "./lease-bounds.js";
-import type { StoreEvent } from "./model/versioned-store.js";
+import type { KvPair } from "../history/history.ts";
+import type { LeaseBounds } from "./lease-bounds.ts";
+import type { StoreEvent } from "./model/versioned-store.ts";
 
 export interface CheckContext {
   /**

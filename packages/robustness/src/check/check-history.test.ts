@@ -1,10 +1,10 @@
 import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import type { History, KvPair, Violation, WatchEvent } from "../history/history.js";
-import { checkHistory } from "./check-history.js";
-import { GUARANTEES } from "./guarantees.js";
-import { leaseBounds } from "./lease-bounds.js";
-import { type ReferenceHistory, referenceHistory } from "./reference-history.js";
+import type { History, KvPair, Violation, WatchEvent } from "../history/history.ts";
+import { checkHistory } from "./check-history.ts";
+import { GUARANTEES } from "./guarantees.ts";
+import { leaseBounds } from "./lease-bounds.ts";
+import { type ReferenceHistory, referenceHistory } from "./reference-history.ts";
 
 const right = (seed: number): ReferenceHistory =>
   referenceHistory({

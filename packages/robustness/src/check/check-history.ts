@@ -1,13 +1,13 @@
 /** Runs all checkers on a history. */
-import type { History, Violation } from "../history/history.js";
-import { checkAcknowledgedWrites } from "./acknowledged-writes.js";
-import type { CheckContext } from "./check-context.js";
-import { checkLeases } from "./leases.js";
-import { checkLocks } from "./locks.js";
-import { checkLinearizable } from "./linearizability.js";
-import { checkMemberRevisions } from "./member-revisions.js";
-import { sequenceOf } from "./store-sequence.js";
-import { checkWatches } from "./watch/check-watches.js";
+import type { History, Violation } from "../history/history.ts";
+import { checkAcknowledgedWrites } from "./acknowledged-writes.ts";
+import type { CheckContext } from "./check-context.ts";
+import { checkLeases } from "./leases.ts";
+import { checkLocks } from "./locks.ts";
+import { checkLinearizable } from "./linearizability.ts";
+import { checkMemberRevisions } from "./member-revisions.ts";
+import { sequenceOf } from "./store-sequence.ts";
+import { checkWatches } from "./watch/check-watches.ts";
 
 /**
  * Violations of linearizability, durability, watches, leases and locks, in the order in which they

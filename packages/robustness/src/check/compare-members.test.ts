@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { checkHashes } from "./compare-members.js";
+import { checkHashes } from "./compare-members.ts";
 
 describe("checkHashes()", () => {
   const hash = (

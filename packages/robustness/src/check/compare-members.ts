@@ -8,7 +8,7 @@
  * Not verified: which of two different members is right (see linearizability.ts); states that
  * nobody read; data that is not part of the digest.
  */
-import type { Violation } from "../history/history.js";
+import type { Violation } from "../history/history.ts";
 
 export interface MemberHash {
   readonly member: string;

@@ -2,8 +2,8 @@
  * Describes each operation in a history on one line, to help people find the cause of a violation.
  */
 import { unreachable } from "@sagong/base";
-import type { KvRequest, KvResponse, Operation, TxnCompare } from "../history/history.js";
-import { describeKey } from "./model/key-range.js";
+import type { KvRequest, KvResponse, Operation, TxnCompare } from "../history/history.ts";
+import { describeKey } from "./model/key-range.ts";
 
 /** `[12, 15] client-1 at m2: put a "v" → revision 7`. */
 export function describeOperation(operation: Operation): string {

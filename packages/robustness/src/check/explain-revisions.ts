@@ -6,12 +6,12 @@
  * exists.
  */
 import { addToGroup, assert } from "@sagong/base";
-import type { History, Operation } from "../history/history.js";
-import { areSameEvents } from "./model/compare-answers.js";
-import { evaluate } from "./model/evaluate.js";
-import { ALL_KEYS } from "./model/key-range.js";
-import { keyOf, type StoreEvent, type VersionedStore } from "./model/versioned-store.js";
-import { isDeleting, mayDelete, putValuesOf } from "./request-effects.js";
+import type { History, Operation } from "../history/history.ts";
+import { areSameEvents } from "./model/compare-answers.ts";
+import { evaluate } from "./model/evaluate.ts";
+import { ALL_KEYS } from "./model/key-range.ts";
+import { keyOf, type StoreEvent, type VersionedStore } from "./model/versioned-store.ts";
+import { isDeleting, mayDelete, putValuesOf } from "./request-effects.ts";
 
 export interface UnexplainedRevision {
   readonly revision: number;

@@ -5,8 +5,8 @@
  */
 import { equalBytes } from "@sagong/base";
 import type { Entry, HardState, NodeId, RaftView, Term } from "@sagong/raft";
-import type { Violation } from "../history/history.js";
-import type { MembershipInvariants } from "./membership-invariants.js";
+import type { Violation } from "../history/history.ts";
+import type { MembershipInvariants } from "./membership-invariants.ts";
 
 /** The data of a member that its disk has confirmed. */
 export interface DurableState {

@@ -7,11 +7,11 @@ import type {
   Operation,
   Outcome,
   WatchEvent,
-} from "../history/history.js";
-import { leaseBounds, type LeaseBounds } from "./lease-bounds.js";
-import { checkLeases } from "./leases.js";
-import { checkLocks } from "./locks.js";
-import { sequenceOf } from "./store-sequence.js";
+} from "../history/history.ts";
+import { leaseBounds, type LeaseBounds } from "./lease-bounds.ts";
+import { checkLeases } from "./leases.ts";
+import { checkLocks } from "./locks.ts";
+import { sequenceOf } from "./store-sequence.ts";
 
 // In these tests, one moment equals one millisecond. All leases have a TTL of 1,000 ms.
 const TTL_MS = 1_000;

@@ -31,13 +31,13 @@ import type {
   LeaseRecord,
   Operation,
   Violation,
-} from "../history/history.js";
-import { eventRevision } from "../history/recording.js";
-import { describeOperation } from "./describe-operation.js";
-import { FIRST_REVISION, keyOf, type VersionedStore } from "./model/versioned-store.js";
-import type { LeaseBounds } from "./lease-bounds.js";
-import { mayDelete, putsOf } from "./request-effects.js";
-import { hasWritten, type StoreSequence } from "./store-sequence.js";
+} from "../history/history.ts";
+import { eventRevision } from "../history/recording.ts";
+import { describeOperation } from "./describe-operation.ts";
+import { FIRST_REVISION, keyOf, type VersionedStore } from "./model/versioned-store.ts";
+import type { LeaseBounds } from "./lease-bounds.ts";
+import { mayDelete, putsOf } from "./request-effects.ts";
+import { hasWritten, type StoreSequence } from "./store-sequence.ts";
 
 /** Without `bounds` only `lease-stays-gone` is checked, because it needs no clock. */
 export function checkLeases(

@@ -1,9 +1,9 @@
 import { seededRandom } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { WatchEvent } from "../history/history.js";
-import { checkLinearizable } from "./linearizability.js";
-import { referenceHistory } from "./reference-history.js";
+import type { WatchEvent } from "../history/history.ts";
+import { checkLinearizable } from "./linearizability.ts";
+import { referenceHistory } from "./reference-history.ts";
 import {
   type Row,
   history,
@@ -14,7 +14,7 @@ import {
   putAnswer,
   unknown,
   violationsOf,
-} from "./written-history.js";
+} from "./written-history.ts";
 
 describe("checkLinearizable() on histories of a correct store", () => {
   it("finds no violation, regardless of which client saw the events", async () => {

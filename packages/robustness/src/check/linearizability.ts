@@ -43,23 +43,23 @@
  */
 import { assert } from "@sagong/base";
 import { isEtcdError } from "@sagong/kv/client";
-import type { History, KvRequest, KvResponse, Operation, Violation } from "../history/history.js";
-import { eventRevision } from "../history/recording.js";
-import type { CheckContext } from "./check-context.js";
-import { describeOperation } from "./describe-operation.js";
-import { explainRevisions } from "./explain-revisions.js";
-import { describeEvents, differenceOf } from "./model/compare-answers.js";
-import { evaluate } from "./model/evaluate.js";
-import { FIRST_REVISION } from "./model/versioned-store.js";
-import { type Bound, RealTimeOrder } from "./real-time.js";
-import { stepsOf } from "./request-effects.js";
+import type { History, KvRequest, KvResponse, Operation, Violation } from "../history/history.ts";
+import { eventRevision } from "../history/recording.ts";
+import type { CheckContext } from "./check-context.ts";
+import { describeOperation } from "./describe-operation.ts";
+import { explainRevisions } from "./explain-revisions.ts";
+import { describeEvents, differenceOf } from "./model/compare-answers.ts";
+import { evaluate } from "./model/evaluate.ts";
+import { FIRST_REVISION } from "./model/versioned-store.ts";
+import { type Bound, RealTimeOrder } from "./real-time.ts";
+import { stepsOf } from "./request-effects.ts";
 import {
   hasWritten,
   linearizabilityViolation,
   sequenceOf,
   type StoreSequence,
-} from "./store-sequence.js";
-import { describeWatch } from "./watch/watch-batches.js";
+} from "./store-sequence.ts";
+import { describeWatch } from "./watch/watch-batches.ts";
 
 export function checkLinearizable(
   history: History,

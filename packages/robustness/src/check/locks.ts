@@ -13,11 +13,11 @@
  * create revisions for that. If another client may have deleted the key, nothing is checked.
  */
 import { addToGroup } from "@sagong/base";
-import type { History, KvPair, LeaseRecord, Operation, Violation } from "../history/history.js";
-import { describeOperation } from "./describe-operation.js";
-import type { LeaseBounds } from "./lease-bounds.js";
-import { guaranteedAliveUntil } from "./leases.js";
-import { isDeleting, mayDelete, putsOf } from "./request-effects.js";
+import type { History, KvPair, LeaseRecord, Operation, Violation } from "../history/history.ts";
+import { describeOperation } from "./describe-operation.ts";
+import type { LeaseBounds } from "./lease-bounds.ts";
+import { guaranteedAliveUntil } from "./leases.ts";
+import { isDeleting, mayDelete, putsOf } from "./request-effects.ts";
 
 export function checkLocks(
   { operations, leases }: History,

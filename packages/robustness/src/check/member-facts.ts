@@ -3,8 +3,8 @@
  * and commit index change. See raft-invariants.ts.
  */
 import type { Entry, NodeId, RaftView, Term } from "@sagong/raft";
-import type { Violation } from "../history/history.js";
-import type { RaftGroupState } from "./group-facts.js";
+import type { Violation } from "../history/history.ts";
+import type { RaftGroupState } from "./group-facts.ts";
 
 /** A member's state at the last check. Each restart gets a new instance. */
 export class LastMemberState {

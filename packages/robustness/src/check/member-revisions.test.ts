@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { History, WatchRecord } from "../history/history.js";
-import { checkMemberRevisions } from "./member-revisions.js";
-import { putAnswer, rangeAnswer, get, history, put } from "./written-history.js";
+import type { History, WatchRecord } from "../history/history.ts";
+import { checkMemberRevisions } from "./member-revisions.ts";
+import { putAnswer, rangeAnswer, get, history, put } from "./written-history.ts";
 
 const STALE = { ...get("b"), serializable: true };
 const WRITE = [1, 4, put("a", "1"), putAnswer(2)] as const;

@@ -6,10 +6,10 @@
  * watch response that the member had given before the call. Restarts make no difference.
  * Not verified: members whose disks have lost synced data; calls whose member is not known.
  */
-import { ANY_MEMBER, type History, type Violation } from "../history/history.js";
-import type { CheckContext } from "./check-context.js";
-import { describeOperation } from "./describe-operation.js";
-import { describeWatch } from "./watch/watch-batches.js";
+import { ANY_MEMBER, type History, type Violation } from "../history/history.ts";
+import type { CheckContext } from "./check-context.ts";
+import { describeOperation } from "./describe-operation.ts";
+import { describeWatch } from "./watch/watch-batches.ts";
 
 interface Answer {
   readonly member: string;

@@ -1,6 +1,6 @@
 import { encodeChange, type Entry, type NodeId, type RaftView } from "@sagong/raft";
 import { describe, expect, it } from "vitest";
-import { MembershipInvariants } from "./membership-invariants.js";
+import { MembershipInvariants } from "./membership-invariants.ts";
 
 const change = (index: number, term: number, ...voters: readonly NodeId[]): Entry => ({
   index,

@@ -3,8 +3,8 @@
  * A refusal is an answer, unless its reason is the load.
  */
 import { isEtcdError } from "@sagong/kv/client";
-import type { History, Violation } from "../history/history.js";
-import { describeRequest } from "./describe-operation.js";
+import type { History, Violation } from "../history/history.ts";
+import { describeRequest } from "./describe-operation.ts";
 
 /** A request may have a megabyte. */
 const SHOWN_CHARACTERS = 80;

@@ -2,7 +2,7 @@ import { seededRandom } from "@sagong/base";
 import type { Entry, NodeId, RaftView } from "@sagong/raft";
 import { MemoryLogStorage } from "@sagong/raft";
 import { describe, expect, it } from "vitest";
-import { RaftInvariants } from "./raft-invariants.js";
+import { RaftInvariants } from "./raft-invariants.ts";
 
 /** A fake raft state for one member, which tests can change freely. */
 class FakeMember implements RaftView {

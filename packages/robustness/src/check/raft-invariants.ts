@@ -34,10 +34,10 @@ import {
   type NodeId,
   type RaftView,
 } from "@sagong/raft";
-import type { Violation } from "../history/history.js";
-import { type DurableState, RaftGroupState, isOnlyVoter } from "./group-facts.js";
-import { MembershipInvariants } from "./membership-invariants.js";
-import { LastMemberState } from "./member-facts.js";
+import type { Violation } from "../history/history.ts";
+import { type DurableState, RaftGroupState, isOnlyVoter } from "./group-facts.ts";
+import { MembershipInvariants } from "./membership-invariants.ts";
+import { LastMemberState } from "./member-facts.ts";
 
 export interface RaftInvariantsOptions {
   /** Names a member in messages. Default: its id in hexadecimal. */

@@ -1,6 +1,6 @@
 import { randomBelow, seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { RealTimeOrder } from "./real-time.js";
+import { RealTimeOrder } from "./real-time.ts";
 
 interface Bounds {
   readonly notBefore: readonly (readonly [place: number, moment: number])[];

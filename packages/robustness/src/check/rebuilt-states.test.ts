@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { RebuiltStates, type ServedState } from "./rebuilt-states.js";
+import { RebuiltStates, type ServedState } from "./rebuilt-states.ts";
 
 function setup() {
   const states = new Map<string, ServedState>();

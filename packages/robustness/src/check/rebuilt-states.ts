@@ -8,7 +8,7 @@
  *   index for the first time.
  * Not verified: the bytes of values, which HashKV and the final comparison cover.
  */
-import type { Violation } from "../history/history.js";
+import type { Violation } from "../history/history.ts";
 
 /** The state of a member, as far as this check needs it. */
 export interface ServedState {

@@ -14,9 +14,9 @@ import type {
   TxnCompare,
   WatchEvent,
   WatchRecord,
-} from "../history/history.js";
-import { ReferenceStore } from "./reference-store.js";
-import { MS_PER_MOMENT, ReferenceWatcher } from "./reference-watcher.js";
+} from "../history/history.ts";
+import { ReferenceStore } from "./reference-store.ts";
+import { MS_PER_MOMENT, ReferenceWatcher } from "./reference-watcher.ts";
 
 export interface ReferenceHistoryOptions {
   readonly random: Random;

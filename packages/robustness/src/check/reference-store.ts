@@ -12,7 +12,7 @@ import type {
   TxnCompare,
   TxnStep,
   WatchEvent,
-} from "../history/history.js";
+} from "../history/history.ts";
 
 type Pairs = ReadonlyMap<string, KvPair>;
 

@@ -1,7 +1,7 @@
 /** A watch on the reference store that behaves as on a correct member. */
 import { type Random, randomBelow } from "@sagong/base";
-import type { WatchAnswer, WatchEvent, WatchRecord } from "../history/history.js";
-import { isWithin, type ReferenceStore } from "./reference-store.js";
+import type { WatchAnswer, WatchEvent, WatchRecord } from "../history/history.ts";
+import { isWithin, type ReferenceStore } from "./reference-store.ts";
 
 /** Milliseconds per moment in reference histories. */
 export const MS_PER_MOMENT = 0.5;

@@ -3,7 +3,7 @@
  * from that leader's log. Simulated clients never write more than a leader keeps for this.
  */
 import type { RaftView } from "@sagong/raft";
-import type { Violation } from "../history/history.js";
+import type { Violation } from "../history/history.ts";
 
 /** A leader abandons a transfer after this time without progress, but it may still complete. */
 const GIVE_UP_MS = 30_000;

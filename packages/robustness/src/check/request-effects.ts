@@ -9,8 +9,8 @@ import type {
   Operation,
   PlainStep,
   PutOp,
-} from "../history/history.js";
-import { isInRange } from "./model/key-range.js";
+} from "../history/history.ts";
+import { isInRange } from "./model/key-range.ts";
 
 /**
  * Returns a request's ranges, puts and deletions. If a response is given, returns only the steps

@@ -1,7 +1,7 @@
 /** Short histories of puts, gets, deletions and compare-and-swaps. Each one tests a single rule. */
 import { describe, expect, it } from "vitest";
-import type { KvPair, KvRequest, KvResponse } from "../history/history.js";
-import { checkLinearizable } from "./linearizability.js";
+import type { KvPair, KvRequest, KvResponse } from "../history/history.ts";
+import { checkLinearizable } from "./linearizability.ts";
 import {
   putAnswer,
   rangeAnswer,
@@ -11,7 +11,7 @@ import {
   put,
   type Row,
   unknown,
-} from "./written-history.js";
+} from "./written-history.ts";
 
 const remove: KvRequest = { kind: "delete", key: "k" };
 const deleteAnswer = (revision: number, deleted = 1): KvResponse => ({

@@ -25,15 +25,15 @@ import type {
   Operation,
   Violation,
   WatchRecord,
-} from "../history/history.js";
-import { eventRevision } from "../history/recording.js";
-import type { CheckContext } from "./check-context.js";
-import { describeOperation } from "./describe-operation.js";
-import { areSameEvents, describeEvents } from "./model/compare-answers.js";
-import { evaluate } from "./model/evaluate.js";
-import { FIRST_REVISION, type StoreEvent, VersionedStore } from "./model/versioned-store.js";
-import { putKeysOf, putValuesOf } from "./request-effects.js";
-import { batchesOf, describeWatch, coversAllEvents } from "./watch/watch-batches.js";
+} from "../history/history.ts";
+import { eventRevision } from "../history/recording.ts";
+import type { CheckContext } from "./check-context.ts";
+import { describeOperation } from "./describe-operation.ts";
+import { areSameEvents, describeEvents } from "./model/compare-answers.ts";
+import { evaluate } from "./model/evaluate.ts";
+import { FIRST_REVISION, type StoreEvent, VersionedStore } from "./model/versioned-store.ts";
+import { putKeysOf, putValuesOf } from "./request-effects.ts";
+import { batchesOf, describeWatch, coversAllEvents } from "./watch/watch-batches.ts";
 
 export interface StoreSequence {
   readonly store: VersionedStore;

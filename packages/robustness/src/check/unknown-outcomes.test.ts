@@ -1,7 +1,7 @@
 import { randomBelow, seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import type { WatchEvent } from "../history/history.js";
-import { referenceHistory } from "./reference-history.js";
+import type { WatchEvent } from "../history/history.ts";
+import { referenceHistory } from "./reference-history.ts";
 import {
   type Row,
   history,
@@ -16,7 +16,7 @@ import {
   asCompacted,
   asFuture,
   violationsOf,
-} from "./written-history.js";
+} from "./written-history.ts";
 
 describe("checkLinearizable() on unknown outcomes", () => {
   const event = (revision: number, value: string, version: number): WatchEvent => ({

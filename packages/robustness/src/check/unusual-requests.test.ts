@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { History, KvRequest, KvResponse, TxnOp, WatchEvent } from "../history/history.js";
-import { checkHistory } from "./check-history.js";
-import { putAnswer, history, pair, put } from "./written-history.js";
+import type { History, KvRequest, KvResponse, TxnOp, WatchEvent } from "../history/history.ts";
+import { checkHistory } from "./check-history.ts";
+import { putAnswer, history, pair, put } from "./written-history.ts";
 
 const OPEN = { kind: "delete", key: "a", rangeEnd: "\0" } as const;
 const DELETED = { kind: "delete", revision: 3, deleted: 1, prevKvs: [] } as const;

@@ -8,8 +8,8 @@ import type {
   Outcome,
   RangeAnswer,
   WatchEvent,
-} from "../history/history.js";
-import { checkLinearizable } from "./linearizability.js";
+} from "../history/history.ts";
+import { checkLinearizable } from "./linearizability.ts";
 
 /** Operations in the order of their calls, each `[called, returned, request, response]`. */
 export type Row = readonly [number, number | undefined, KvRequest, KvResponse | Outcome];

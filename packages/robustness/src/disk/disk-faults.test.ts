@@ -3,9 +3,9 @@ import type { StateMedium } from "@sagong/kv/parts";
 import { type LogStorage, WriteAheadLog } from "@sagong/raft";
 import { entry, INITIAL } from "@sagong/raft/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { keepRunning } from "../../test/keep-running.js";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import { SimulatedDisk } from "./simulated-disk.js";
+import { keepRunning } from "../../test/keep-running.ts";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import { SimulatedDisk } from "./simulated-disk.ts";
 
 let world: SimulatedWorld;
 let disk: SimulatedDisk;

@@ -4,8 +4,8 @@
  * partly done or not done. Such calls are never answered.
  */
 import { type Random, randomFraction } from "@sagong/base";
-import type { World } from "../world/world.js";
-import type { DiskDevice, DiskFaults } from "./disk-faults.js";
+import type { World } from "../world/world.ts";
+import type { DiskDevice, DiskFaults } from "./disk-faults.ts";
 
 /** The process that gets the disk's answers. It may be paused or dead. */
 export interface DiskProcess {

@@ -1,6 +1,6 @@
 /** The free space of a disk, and the errors of a full one. */
-import type { DiskArea, DiskFaults } from "./disk-faults.js";
-import { SystemError } from "./system-error.js";
+import type { DiskArea, DiskFaults } from "./disk-faults.ts";
+import { SystemError } from "./system-error.ts";
 
 export class DiskCapacity {
   readonly #faults: DiskFaults;

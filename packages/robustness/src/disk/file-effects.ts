@@ -1,8 +1,8 @@
 /** The effects of system calls on a simulated file, including the disk's current faults. */
-import type { DiskArea, DiskFaults } from "./disk-faults.js";
-import type { DiskCapacity } from "./disk-room.js";
-import type { SimulatedFile } from "./simulated-file.js";
-import { SystemError } from "./system-error.js";
+import type { DiskArea, DiskFaults } from "./disk-faults.ts";
+import type { DiskCapacity } from "./disk-room.ts";
+import type { SimulatedFile } from "./simulated-file.ts";
+import { SystemError } from "./system-error.ts";
 
 /** Syncs the file. Throws `SystemError` if the disk fails. */
 export function syncFile(file: SimulatedFile, area: DiskArea, faults: DiskFaults): void {

@@ -2,8 +2,8 @@ import { type Random, randomBelow } from "@sagong/base";
 import { EMPTY_HARD_STATE, WriteAheadLog, type LogStorage, type StoredLog } from "@sagong/raft";
 import { entry, INITIAL } from "@sagong/raft/testing";
 import { describe, expect, it } from "vitest";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import { SimulatedDisk } from "./simulated-disk.js";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import { SimulatedDisk } from "./simulated-disk.ts";
 
 const SEEDS = 200;
 

@@ -17,16 +17,16 @@ import {
   type StateMedium,
 } from "@sagong/kv/parts";
 import type { LogStorage } from "@sagong/raft";
-import type { DiskDevice, DiskFaults } from "./disk-faults.js";
-import { type DiskCall, DURATIONS } from "./disk-operations.js";
-import type { DiskCapacity } from "./disk-room.js";
-import type { FolderEntries } from "./folder-names.js";
-import { SimulatedDatabaseFiles } from "./simulated-database-files.js";
-import { SimulatedDatabase } from "./simulated-database.js";
-import { type MemberItem, SimulatedDatabases } from "./simulated-databases.js";
-import { SimulatedFile } from "./simulated-file.js";
-import { SimulatedLogFiles } from "./simulated-log-files.js";
-import { SystemError } from "./system-error.js";
+import type { DiskDevice, DiskFaults } from "./disk-faults.ts";
+import { type DiskCall, DURATIONS } from "./disk-operations.ts";
+import type { DiskCapacity } from "./disk-room.ts";
+import type { FolderEntries } from "./folder-names.ts";
+import { SimulatedDatabaseFiles } from "./simulated-database-files.ts";
+import { SimulatedDatabase } from "./simulated-database.ts";
+import { type MemberItem, SimulatedDatabases } from "./simulated-databases.ts";
+import { SimulatedFile } from "./simulated-file.ts";
+import { SimulatedLogFiles } from "./simulated-log-files.ts";
+import { SystemError } from "./system-error.ts";
 
 /** The database's name in the member's folder. */
 export const STORE = "store";

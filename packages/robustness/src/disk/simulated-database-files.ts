@@ -4,13 +4,13 @@
  */
 import { totalByteLength, concatBytes, type Random } from "@sagong/base";
 import type { DatabaseFile, DatabaseFiles } from "@sagong/kv/parts";
-import type { DiskArea, DiskFaults } from "./disk-faults.js";
-import { type DiskCall, DURATIONS } from "./disk-operations.js";
-import type { DiskCapacity } from "./disk-room.js";
-import { syncFile, writeWhatFits } from "./file-effects.js";
-import type { FolderEntries } from "./folder-names.js";
-import { SimulatedFile } from "./simulated-file.js";
-import { SystemError } from "./system-error.js";
+import type { DiskArea, DiskFaults } from "./disk-faults.ts";
+import { type DiskCall, DURATIONS } from "./disk-operations.ts";
+import type { DiskCapacity } from "./disk-room.ts";
+import { syncFile, writeWhatFits } from "./file-effects.ts";
+import type { FolderEntries } from "./folder-names.ts";
+import { SimulatedFile } from "./simulated-file.ts";
+import { SystemError } from "./system-error.ts";
 
 interface DatabaseFilesContext {
   readonly dir: string;

@@ -1,6 +1,6 @@
 import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { SimulatedDatabase } from "./simulated-database.js";
+import { SimulatedDatabase } from "./simulated-database.ts";
 
 describe("SimulatedDatabase", () => {
   it("flipBit() changes the stored data, but not the writer's buffer", () => {

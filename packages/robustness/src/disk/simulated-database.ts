@@ -15,8 +15,8 @@
  * read.
  */
 import { type Random, randomBelow } from "@sagong/base";
-import { FolderEntries } from "./folder-names.js";
-import { type SimulatedFile, type TornWriteUnit } from "./simulated-file.js";
+import { FolderEntries } from "./folder-names.ts";
+import { type SimulatedFile, type TornWriteUnit } from "./simulated-file.ts";
 
 /** Undefined for a deletion. */
 export type PairWrite = readonly [key: string, value: Uint8Array | undefined];

@@ -9,14 +9,14 @@ import type {
   DatabaseSnapshot,
   KeyBounds,
 } from "@sagong/kv/parts";
-import type { DiskArea, DiskFaults } from "./disk-faults.js";
-import { type DiskCall, DURATIONS } from "./disk-operations.js";
-import type { DiskCapacity } from "./disk-room.js";
-import type { FolderEntries } from "./folder-names.js";
-import { SimulatedDatabaseFiles } from "./simulated-database-files.js";
-import { type PairWrite, SimulatedDatabase } from "./simulated-database.js";
-import type { SimulatedFile } from "./simulated-file.js";
-import { SystemError } from "./system-error.js";
+import type { DiskArea, DiskFaults } from "./disk-faults.ts";
+import { type DiskCall, DURATIONS } from "./disk-operations.ts";
+import type { DiskCapacity } from "./disk-room.ts";
+import type { FolderEntries } from "./folder-names.ts";
+import { SimulatedDatabaseFiles } from "./simulated-database-files.ts";
+import { type PairWrite, SimulatedDatabase } from "./simulated-database.ts";
+import type { SimulatedFile } from "./simulated-file.ts";
+import { SystemError } from "./system-error.ts";
 
 /** The items beside the log: databases, and the identity record. */
 export type MemberItem = SimulatedDatabase | SimulatedFile;

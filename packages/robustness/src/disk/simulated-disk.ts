@@ -11,20 +11,20 @@
  */
 import { assert, type Random, randomBelow } from "@sagong/base";
 import type { BlockFileLimits } from "@sagong/kv/parts";
-import type { World } from "../world/world.js";
-import { type DiskArea, type DiskDevice, DiskFaults } from "./disk-faults.js";
+import type { World } from "../world/world.ts";
+import { type DiskArea, type DiskDevice, DiskFaults } from "./disk-faults.ts";
 import {
   type DiskCall,
   type DiskConditions,
   DiskOperations,
   type DiskProcess,
-} from "./disk-operations.js";
-import { DiskCapacity } from "./disk-room.js";
-import { FolderEntries } from "./folder-names.js";
-import { MountedDisk, STORE } from "./mounted-disk.js";
-import { SimulatedDatabase } from "./simulated-database.js";
-import type { MemberItem } from "./simulated-databases.js";
-import { SimulatedFile } from "./simulated-file.js";
+} from "./disk-operations.ts";
+import { DiskCapacity } from "./disk-room.ts";
+import { FolderEntries } from "./folder-names.ts";
+import { MountedDisk, STORE } from "./mounted-disk.ts";
+import { SimulatedDatabase } from "./simulated-database.ts";
+import type { MemberItem } from "./simulated-databases.ts";
+import { SimulatedFile } from "./simulated-file.ts";
 
 export interface SimulatedDiskOptions {
   readonly world: World;

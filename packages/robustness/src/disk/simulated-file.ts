@@ -8,7 +8,7 @@
  * as clean). The next sync succeeds.
  */
 import { type Random, randomBelow } from "@sagong/base";
-import { SparseBytes } from "./sparse-bytes.js";
+import { SparseBytes } from "./sparse-bytes.ts";
 
 type Change =
   | { readonly kind: "write"; readonly position: number; readonly bytes: Uint8Array }

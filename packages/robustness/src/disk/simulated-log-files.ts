@@ -1,13 +1,13 @@
 /** Raft's `LogFiles` on a simulated disk, as one process sees them. */
 import type { LogFile, LogFiles } from "@sagong/raft";
 import { concatBytes, type Random, randomBelow } from "@sagong/base";
-import type { DiskFaults } from "./disk-faults.js";
-import { type DiskCall, DURATIONS } from "./disk-operations.js";
-import type { DiskCapacity } from "./disk-room.js";
-import { syncFile, writeWhatFits } from "./file-effects.js";
-import type { FolderEntries } from "./folder-names.js";
-import { SimulatedFile } from "./simulated-file.js";
-import { SystemError } from "./system-error.js";
+import type { DiskFaults } from "./disk-faults.ts";
+import { type DiskCall, DURATIONS } from "./disk-operations.ts";
+import type { DiskCapacity } from "./disk-room.ts";
+import { syncFile, writeWhatFits } from "./file-effects.ts";
+import type { FolderEntries } from "./folder-names.ts";
+import { SimulatedFile } from "./simulated-file.ts";
+import { SystemError } from "./system-error.ts";
 
 export interface LogFilesContext {
   readonly dir: string;

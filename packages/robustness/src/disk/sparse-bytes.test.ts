@@ -1,6 +1,6 @@
 import { seededRandom, randomBelow } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { SparseBytes } from "./sparse-bytes.js";
+import { SparseBytes } from "./sparse-bytes.ts";
 
 const BYTES_MAX = 20_000;
 

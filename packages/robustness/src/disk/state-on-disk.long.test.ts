@@ -10,8 +10,8 @@ import {
 } from "@sagong/kv/testing";
 import { encodeProposals, type Entry, type SnapshotMetadata } from "@sagong/raft";
 import { describe, expect, it } from "vitest";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import { SimulatedDisk } from "./simulated-disk.js";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import { SimulatedDisk } from "./simulated-disk.ts";
 
 const SEEDS = 24;
 const IDENTITY = { clusterId: 1n, memberId: 2n, members: [] };

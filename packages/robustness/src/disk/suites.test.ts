@@ -2,10 +2,10 @@ import { WriteAheadLog } from "@sagong/raft";
 import { type Pair, type StateMedium } from "@sagong/kv/parts";
 import { backendSuite, databasesSuite } from "@sagong/kv/suites";
 import { INITIAL, logFilesSuite, logStorageSuite } from "@sagong/raft/testing";
-import { keepRunning } from "../../test/keep-running.js";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import type { MountedDisk } from "./mounted-disk.js";
-import { SimulatedDisk } from "./simulated-disk.js";
+import { keepRunning } from "../../test/keep-running.ts";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import type { MountedDisk } from "./mounted-disk.ts";
+import { SimulatedDisk } from "./simulated-disk.ts";
 
 interface Machine {
   readonly world: SimulatedWorld;

@@ -4,7 +4,7 @@ import { RequestBatch } from "@sagong/kv/parts";
 import { encodeProposals } from "@sagong/raft";
 import { raftMessages, recordHead } from "@sagong/raft/parsers";
 import { describe, expect, it } from "vitest";
-import { CommittedLog } from "./committed-log.js";
+import { CommittedLog } from "./committed-log.ts";
 
 const { HardState, LogEntry, LogRecord } = raftMessages;
 

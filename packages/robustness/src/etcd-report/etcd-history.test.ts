@@ -1,7 +1,7 @@
 /** The rules of the conversion. etcd ignores unknown fields, so a wrong name could disable a check. */
 import { describe, expect, it } from "vitest";
-import type { KvRequest, Operation, Outcome } from "../history/history.js";
-import { toEtcdOperations, toEtcdWatch } from "./etcd-history.js";
+import type { KvRequest, Operation, Outcome } from "../history/history.ts";
+import { toEtcdOperations, toEtcdWatch } from "./etcd-history.ts";
 
 const ORIGIN = { client: "c", member: "m" };
 const PUT = { kind: "put", key: "k", value: "v" } as const;

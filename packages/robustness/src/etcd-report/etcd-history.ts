@@ -13,8 +13,8 @@ import type {
   TxnStep,
   WatchEvent,
   WatchRecord,
-} from "../history/history.js";
-import { ALL_KEYS, ETCD_MODEL } from "./etcd-model.js";
+} from "../history/history.ts";
+import { ALL_KEYS, ETCD_MODEL } from "./etcd-model.ts";
 
 /** The validator needs free nanoseconds between two moments, to order writes without an answer. */
 const NS_PER_MOMENT = 1_000_000;

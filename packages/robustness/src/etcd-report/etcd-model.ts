@@ -1,7 +1,7 @@
 /** The requests and watches that the model in `tests/robustness` of etcd 3.6 can express. */
 import { decodeUtf8 } from "@sagong/base";
-import type { TxnCompare, TxnStep } from "../history/history.js";
-import type { TrafficFilter } from "../traffic/traffic-run.js";
+import type { TxnCompare, TxnStep } from "../history/history.ts";
+import type { TrafficFilter } from "../traffic/traffic-run.ts";
 
 export const ALL_KEYS = "\0";
 

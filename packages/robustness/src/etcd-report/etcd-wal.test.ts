@@ -1,9 +1,9 @@
 import { toHex } from "@sagong/base";
 import { AlarmAction, AlarmType, LeaseGrantRequest } from "@sagong/kv/testing";
 import { describe, expect, it } from "vitest";
-import { toDelete, toPut, toTxn } from "../history/convert-operations.js";
-import type { LoggedRequest } from "./committed-log.js";
-import { encodeEtcdWal } from "./etcd-wal.js";
+import { toDelete, toPut, toTxn } from "../history/convert-operations.ts";
+import type { LoggedRequest } from "./committed-log.ts";
+import { encodeEtcdWal } from "./etcd-wal.ts";
 
 const STEP = { kind: "put", key: "k", value: "v" } as const;
 const PUT: LoggedRequest = { kind: "put", value: toPut(STEP) };

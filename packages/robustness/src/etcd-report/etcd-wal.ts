@@ -12,7 +12,7 @@ import {
   TxnRequest,
 } from "@sagong/kv/testing";
 import { Writer } from "@sagong/rpc/message";
-import type { LoggedRequest } from "./committed-log.js";
+import type { LoggedRequest } from "./committed-log.ts";
 
 const ENTRY_RECORD = 2;
 const SNAPSHOT_RECORD = 5;

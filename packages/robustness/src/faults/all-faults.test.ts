@@ -4,9 +4,9 @@
  */
 import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { chooseFaults, findCoveredFault, FAULTS } from "./all-faults.js";
-import { FAULT_GROUPS, type FaultGroup } from "./fault.js";
-import { faultTable } from "./fault-table.js";
+import { chooseFaults, findCoveredFault, FAULTS } from "./all-faults.ts";
+import { FAULT_GROUPS, type FaultGroup } from "./fault.ts";
+import { faultTable } from "./fault-table.ts";
 
 /**
  * The fault matrix, collected from etcd's failures: the items of each group, in their original

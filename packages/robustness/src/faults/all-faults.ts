@@ -2,17 +2,17 @@
  * The catalogue of faults. Each item in the fault matrix (etcd failures known to its users and
  * testers) has at least one entry. Items that are not covered are listed with the reason.
  */
-import { CLOCK_FAULTS } from "./clock-faults.js";
-import { DISK_ERROR_FAULTS } from "./disk-error-faults.js";
-import { DISK_LIE_FAULTS } from "./disk-lie-faults.js";
-import type { CoveredFault, Fault } from "./fault.js";
-import { MEMBERSHIP_FAULTS } from "./membership-faults.js";
-import { NETWORK_FAULTS } from "./network-faults.js";
-import { PROCESS_FAULTS } from "./process-faults.js";
-import { SERVICE_FAULTS } from "./service-faults.js";
-import { SNAPSHOT_FAULTS } from "./snapshot-faults.js";
-import { STORAGE_WORK_FAULTS } from "./storage-work-faults.js";
-import { VERSION_FAULTS } from "./version-faults.js";
+import { CLOCK_FAULTS } from "./clock-faults.ts";
+import { DISK_ERROR_FAULTS } from "./disk-error-faults.ts";
+import { DISK_LIE_FAULTS } from "./disk-lie-faults.ts";
+import type { CoveredFault, Fault } from "./fault.ts";
+import { MEMBERSHIP_FAULTS } from "./membership-faults.ts";
+import { NETWORK_FAULTS } from "./network-faults.ts";
+import { PROCESS_FAULTS } from "./process-faults.ts";
+import { SERVICE_FAULTS } from "./service-faults.ts";
+import { SNAPSHOT_FAULTS } from "./snapshot-faults.ts";
+import { STORAGE_WORK_FAULTS } from "./storage-work-faults.ts";
+import { VERSION_FAULTS } from "./version-faults.ts";
 
 export const FAULTS: readonly Fault[] = [
   ...PROCESS_FAULTS,

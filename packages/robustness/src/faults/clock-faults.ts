@@ -2,8 +2,8 @@
  * Faults that make clocks wrong. Leases, elections and timeouts use the monotonic clock, and must
  * not be affected.
  */
-import { randomBetween, oneOf } from "../traffic/random-choices.js";
-import { pickAnyMember, type Fault, numberParameter } from "./fault.js";
+import { randomBetween, oneOf } from "../traffic/random-choices.ts";
+import { pickAnyMember, type Fault, numberParameter } from "./fault.ts";
 
 const DAY_MS = 86_400_000;
 const MONOTONIC_RULES =

@@ -1,6 +1,6 @@
 /** Disks that report problems: no space, errors, long delays. No data is lost, because the problem is reported. */
-import type { DiskArea, DiskFaults } from "../disk/disk-faults.js";
-import { randomBetween, randomChance, oneOf } from "../traffic/random-choices.js";
+import type { DiskArea, DiskFaults } from "../disk/disk-faults.ts";
+import { randomBetween, randomChance, oneOf } from "../traffic/random-choices.ts";
 import {
   pickAnyMember,
   type Fault,
@@ -8,7 +8,7 @@ import {
   leaderOrMember,
   numberParameter,
   textParameter,
-} from "./fault.js";
+} from "./fault.ts";
 
 /** A member stops after a log write or sync fails (ARCHITECTURE.md). */
 const STOPS =

@@ -7,17 +7,17 @@
  * a member that the others do not need at that time (F1 in fault-context.ts). So each of these faults
  * strikes at such a moment, between two processes.
  */
-import type { SimulatedMember } from "../member/simulated-member.js";
-import { randomBetween, oneOf } from "../traffic/random-choices.js";
-import { areaOf } from "./disk-error-faults.js";
+import type { SimulatedMember } from "../member/simulated-member.ts";
+import { randomBetween, oneOf } from "../traffic/random-choices.ts";
+import { areaOf } from "./disk-error-faults.ts";
 import {
   pickAnyMember,
   type Fault,
   numberParameter,
   type ScheduledFault,
   textParameter,
-} from "./fault.js";
-import type { DamageKind, FaultContext, Undo } from "./fault-context.js";
+} from "./fault.ts";
+import type { DamageKind, FaultContext, Undo } from "./fault-context.ts";
 
 const NOTHING_LOST = "nothing acknowledged is lost: a majority had synced it first";
 const NOTICED_OR_MENDED =

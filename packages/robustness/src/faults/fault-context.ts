@@ -20,12 +20,12 @@ import type {
   MemberFlags,
   SimulatedCluster,
   SimulatedMember,
-} from "../member/simulated-member.js";
-import type { SimulatedNetwork } from "../network/simulated-network.js";
-import { replaceMember } from "./replace-member.js";
-import { hasAllEntries } from "./has-all-entries.js";
-import type { TrafficSurges } from "../traffic/traffic.js";
-import type { World } from "../world/world.js";
+} from "../member/simulated-member.ts";
+import type { SimulatedNetwork } from "../network/simulated-network.ts";
+import { replaceMember } from "./replace-member.ts";
+import { hasAllEntries } from "./has-all-entries.ts";
+import type { TrafficSurges } from "../traffic/traffic.ts";
+import type { World } from "../world/world.ts";
 
 export type Undo = () => void;
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { Cluster } from "../member/cluster.js";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import type { ScheduledFault } from "./fault.js";
-import { FaultInjector } from "./fault-injector.js";
+import { Cluster } from "../member/cluster.ts";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import type { ScheduledFault } from "./fault.ts";
+import { FaultInjector } from "./fault-injector.ts";
 
 async function injectFaults(
   plan: (cluster: Cluster) => readonly ScheduledFault[],

@@ -3,16 +3,16 @@
  * duration. Can also end all faults. The trace records when each fault starts and ends.
  */
 import type { Timer } from "@sagong/base";
-import type { SimulatedMember } from "../member/simulated-member.js";
-import { findCoveredFault } from "./all-faults.js";
-import type { ScheduledFault } from "./fault.js";
+import type { SimulatedMember } from "../member/simulated-member.ts";
+import { findCoveredFault } from "./all-faults.ts";
+import type { ScheduledFault } from "./fault.ts";
 import {
   type DiskHealth,
   FaultContext,
   type FaultContextOptions,
   type Undo,
-} from "./fault-context.js";
-import { describeUnfairness } from "./minority-limit.js";
+} from "./fault-context.ts";
+import { describeUnfairness } from "./minority-limit.ts";
 
 export class FaultInjector {
   /** Number of times that each fault has struck. */

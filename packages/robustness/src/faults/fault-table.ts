@@ -1,6 +1,6 @@
 /** Renders the fault matrix as a table: each item, the fault that covers it, and the store's promise. */
-import { FAULTS } from "./all-faults.js";
-import type { Fault } from "./fault.js";
+import { FAULTS } from "./all-faults.ts";
+import type { Fault } from "./fault.ts";
 
 /** Returns Markdown, for docs/ and for `npm run simulate -- --list-faults`. */
 export function faultTable(faults: readonly Fault[] = FAULTS): string {

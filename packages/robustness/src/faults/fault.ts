@@ -4,9 +4,9 @@
  * simulated cluster uses only this data and the cluster's state.
  */
 import type { Random } from "@sagong/base";
-import type { SimulatedMember } from "../member/simulated-member.js";
-import { randomBetween } from "../traffic/random-choices.js";
-import type { FaultContext, Undo } from "./fault-context.js";
+import type { SimulatedMember } from "../member/simulated-member.ts";
+import { randomBetween } from "../traffic/random-choices.ts";
+import type { FaultContext, Undo } from "./fault-context.ts";
 
 /** In the same order as in the matrix. */
 export const FAULT_GROUPS = [

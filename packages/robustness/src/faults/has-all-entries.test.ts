@@ -1,6 +1,6 @@
 import type { RaftView } from "@sagong/raft";
 import { describe, expect, it } from "vitest";
-import { hasAllEntries } from "./has-all-entries.js";
+import { hasAllEntries } from "./has-all-entries.ts";
 
 /** Creates a log with entries of these terms after a snapshot that ends at `index`, in term 1. */
 function logOf(index: number, ...terms: readonly number[]): RaftView["log"] {

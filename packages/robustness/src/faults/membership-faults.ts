@@ -1,10 +1,10 @@
 /** Membership changes during other faults. */
-import { randomBetween, oneOf } from "../traffic/random-choices.js";
-import { emptyDirectoryFault } from "./disk-lie-faults.js";
-import type { SimulatedMember } from "../member/simulated-member.js";
-import { pickAnyMember, type Fault, numberParameter, textParameter } from "./fault.js";
-import type { FaultContext, Undo } from "./fault-context.js";
-import { updateMember } from "./replace-member.js";
+import { randomBetween, oneOf } from "../traffic/random-choices.ts";
+import { emptyDirectoryFault } from "./disk-lie-faults.ts";
+import type { SimulatedMember } from "../member/simulated-member.ts";
+import { pickAnyMember, type Fault, numberParameter, textParameter } from "./fault.ts";
+import type { FaultContext, Undo } from "./fault-context.ts";
+import { updateMember } from "./replace-member.ts";
 
 /**
  * Disconnects a member. The others never hear the member, and the member hears the others only if

@@ -13,9 +13,9 @@
  * serve permanently. All others must serve again after the end of all faults.
  */
 import type { Random } from "@sagong/base";
-import { shuffle } from "../traffic/random-choices.js";
-import { findCoveredFault } from "./all-faults.js";
-import type { ScheduledFault } from "./fault.js";
+import { shuffle } from "../traffic/random-choices.ts";
+import { findCoveredFault } from "./all-faults.ts";
+import type { ScheduledFault } from "./fault.ts";
 
 /**
  * F3: chooses the members that a run's faults may damage, as zero-based numbers. Empty for a

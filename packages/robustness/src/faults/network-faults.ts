@@ -1,7 +1,7 @@
 /** Links that are cut, unreliable or slow, between members and to clients. */
-import { randomBetween, randomChance, oneOf, shuffle } from "../traffic/random-choices.js";
-import type { SimulatedMember } from "../member/simulated-member.js";
-import type { LinkState } from "../network/simulated-network.js";
+import { randomBetween, randomChance, oneOf, shuffle } from "../traffic/random-choices.ts";
+import type { SimulatedMember } from "../member/simulated-member.ts";
+import type { LinkState } from "../network/simulated-network.ts";
 import {
   pickAnyMember,
   type CoveredFault,
@@ -9,8 +9,8 @@ import {
   leaderOrMember,
   numberParameter,
   textParameter,
-} from "./fault.js";
-import type { FaultContext, Undo } from "./fault-context.js";
+} from "./fault.ts";
+import type { FaultContext, Undo } from "./fault-context.ts";
 
 const SIDE_WITH_MAJORITY =
   "the side that has a majority makes progress; the other answers nothing stale";

@@ -1,10 +1,10 @@
 import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { chooseFaults, FAULTS } from "./all-faults.js";
-import type { ScheduledFault } from "./fault.js";
-import { describeUnfairness } from "./minority-limit.js";
-import { planSchedule } from "./plan-schedule.js";
-import { formatSchedule, readSchedule } from "./read-schedule.js";
+import { chooseFaults, FAULTS } from "./all-faults.ts";
+import type { ScheduledFault } from "./fault.ts";
+import { describeUnfairness } from "./minority-limit.ts";
+import { planSchedule } from "./plan-schedule.ts";
+import { formatSchedule, readSchedule } from "./read-schedule.ts";
 
 function plan(seed: number, members = 3, faults?: readonly string[]): ScheduledFault[] {
   return planSchedule(seededRandom(seed), { members, untilMs: 60_000, faults });

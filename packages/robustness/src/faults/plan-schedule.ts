@@ -12,17 +12,17 @@
  * liveness phase has none.
  */
 import type { Random } from "@sagong/base";
-import type { BusyTime } from "../traffic/busy-periods.js";
+import type { BusyTime } from "../traffic/busy-periods.ts";
 import {
   randomPauseMs,
   randomBetween,
   randomChance,
   oneOf,
   shuffle,
-} from "../traffic/random-choices.js";
-import { chooseFaults } from "./all-faults.js";
-import type { CoveredFault, PlanContext, ScheduledFault } from "./fault.js";
-import { chooseDamageable } from "./minority-limit.js";
+} from "../traffic/random-choices.ts";
+import { chooseFaults } from "./all-faults.ts";
+import type { CoveredFault, PlanContext, ScheduledFault } from "./fault.ts";
+import { chooseDamageable } from "./minority-limit.ts";
 
 export interface ScheduleOptions {
   readonly members: number;

@@ -1,14 +1,14 @@
 /** Processes that die, pause, or get little CPU time. */
-import { randomBetween, randomChance, oneOf, shuffle } from "../traffic/random-choices.js";
+import { randomBetween, randomChance, oneOf, shuffle } from "../traffic/random-choices.ts";
 import {
   pickAnyMember,
   type Fault,
   isParameterSet,
   leaderOrMember,
   numberParameter,
-} from "./fault.js";
-import type { FaultContext } from "./fault-context.js";
-import type { SimulatedMember } from "../member/simulated-member.js";
+} from "./fault.ts";
+import type { FaultContext } from "./fault-context.ts";
+import type { SimulatedMember } from "../member/simulated-member.ts";
 
 const NOTHING_LOST =
   "nothing acknowledged is lost; a majority that runs makes progress within two elections";

@@ -1,7 +1,7 @@
 /** Reads and writes schedules in files: a JSON array of faults, which is checked before anything is applied. */
-import { findCoveredFault } from "./all-faults.js";
-import type { ScheduledFault } from "./fault.js";
-import type { Schedule } from "./shrink-schedule.js";
+import { findCoveredFault } from "./all-faults.ts";
+import type { ScheduledFault } from "./fault.ts";
+import type { Schedule } from "./shrink-schedule.ts";
 
 /** Formats one fault per line, so that the file can be edited. */
 export function formatSchedule(schedule: Schedule): string {

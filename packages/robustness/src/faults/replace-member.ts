@@ -5,8 +5,8 @@
  */
 import { ClusterService } from "@sagong/kv/testing";
 import type { Channel } from "@sagong/rpc";
-import type { SimulatedMember } from "../member/simulated-member.js";
-import type { World } from "../world/world.js";
+import type { SimulatedMember } from "../member/simulated-member.ts";
+import type { World } from "../world/world.ts";
 
 export interface ReplaceMemberOptions {
   readonly member: SimulatedMember;

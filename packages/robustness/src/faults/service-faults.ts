@@ -2,8 +2,8 @@
  * Faults caused by clients that send large requests or read slowly, and faults that affect leases
  * while the leader is away.
  */
-import { randomBetween, randomChance } from "../traffic/random-choices.js";
-import { type Fault, numberParameter } from "./fault.js";
+import { randomBetween, randomChance } from "../traffic/random-choices.ts";
+import { type Fault, numberParameter } from "./fault.ts";
 
 /** Longer than the shortest lease (2 s with etcd's default election timeout). */
 const LEASE_MS: readonly [number, number] = [2_500, 10_000];

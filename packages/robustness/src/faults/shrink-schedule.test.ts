@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { ScheduledFault } from "./fault.js";
-import { type Schedule, shrinkSchedule } from "./shrink-schedule.js";
+import type { ScheduledFault } from "./fault.ts";
+import { type Schedule, shrinkSchedule } from "./shrink-schedule.ts";
 
 function fault(number: number, durationMs = 8_000): ScheduledFault {
   return { fault: `fault-${number}`, atMs: number * 1_000, durationMs, parameters: {} };

@@ -4,7 +4,7 @@
  * even if it differs from the original failure.
  */
 import { assert } from "@sagong/base";
-import type { ScheduledFault } from "./fault.js";
+import type { ScheduledFault } from "./fault.ts";
 
 export type Schedule = readonly ScheduledFault[];
 

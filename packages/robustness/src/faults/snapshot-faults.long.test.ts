@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from "vitest";
-import { SimulationWorker } from "../simulation/simulation-worker.js";
+import { SimulationWorker } from "../simulation/simulation-worker.ts";
 
 describe("SNAPSHOT_FAULTS", () => {
   const worker = new SimulationWorker();

@@ -3,10 +3,10 @@
  * transfer. Each fault first disconnects a follower. A client then writes more entries than the
  * leader's log keeps, so that the follower's next entry is dropped.
  */
-import type { SimulatedMember } from "../member/simulated-member.js";
-import { randomBetween } from "../traffic/random-choices.js";
-import { type Fault, numberParameter } from "./fault.js";
-import type { FaultContext, Undo } from "./fault-context.js";
+import type { SimulatedMember } from "../member/simulated-member.ts";
+import { randomBetween } from "../traffic/random-choices.ts";
+import { type Fault, numberParameter } from "./fault.ts";
+import type { FaultContext, Undo } from "./fault-context.ts";
 
 /**
  * Maximum number of entries written to force a snapshot. If a member's log keeps more entries than

@@ -1,9 +1,9 @@
 /** Crashes during the store's background work, and requests that overload it. */
-import type { Loss, SimulatedMember } from "../member/simulated-member.js";
-import { randomBetween, oneOf, shuffle } from "../traffic/random-choices.js";
-import { type Fault, numberParameter, type ScheduledFault, textParameter } from "./fault.js";
-import type { FaultContext, Undo } from "./fault-context.js";
-import { restartWithFlags } from "./version-faults.js";
+import type { Loss, SimulatedMember } from "../member/simulated-member.ts";
+import { randomBetween, oneOf, shuffle } from "../traffic/random-choices.ts";
+import { type Fault, numberParameter, type ScheduledFault, textParameter } from "./fault.ts";
+import type { FaultContext, Undo } from "./fault-context.ts";
+import { restartWithFlags } from "./version-faults.ts";
 
 const AS_IF_NOT_BEGUN =
   "the work is done whole, goes on, or has not begun: revisions never go back";

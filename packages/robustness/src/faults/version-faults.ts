@@ -1,8 +1,8 @@
 /** Restarts the members one after the other, with the same or with other flags. */
-import type { MemberFlags, SimulatedMember } from "../member/simulated-member.js";
-import { randomBetween, oneOf } from "../traffic/random-choices.js";
-import type { Fault } from "./fault.js";
-import type { FaultContext, Undo } from "./fault-context.js";
+import type { MemberFlags, SimulatedMember } from "../member/simulated-member.ts";
+import { randomBetween, oneOf } from "../traffic/random-choices.ts";
+import type { Fault } from "./fault.ts";
+import type { FaultContext, Undo } from "./fault-context.ts";
 
 const ONE_VERSION =
   "all simulated members run this version; test/store/mixed-versions.test.ts upgrades real members, and rolling-restart restarts one after the other";

@@ -1,7 +1,7 @@
 /** Sends a history's request to one member over a channel, and converts the answer. */
 import { KvService } from "@sagong/kv/testing";
 import { type CallOptions, type Channel, type RpcError, StatusCode } from "@sagong/rpc";
-import type { KvRequest, KvResponse, Outcome } from "./history.js";
+import type { KvRequest, KvResponse, Outcome } from "./history.ts";
 import {
   compactAnswer,
   deleteAnswer,
@@ -13,7 +13,7 @@ import {
   toRange,
   toTxn,
   txnAnswer,
-} from "./convert-operations.js";
+} from "./convert-operations.ts";
 
 const { range, put, deleteRange, txn, compact } = KvService.methods;
 

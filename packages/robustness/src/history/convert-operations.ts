@@ -37,7 +37,7 @@ import type {
   TxnCompare,
   TxnOp,
   TxnStep,
-} from "./history.js";
+} from "./history.ts";
 
 // ── Requests ───────────────────────────────────────────────────────────────────────────────────
 

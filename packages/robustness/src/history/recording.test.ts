@@ -13,8 +13,8 @@ import {
 import { FilterType, KvService } from "@sagong/kv/testing";
 import { createMemoryChannel, implement, RpcError, StatusCode } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import { outcomeOf } from "./call-store.js";
-import { HistoryRecorder } from "./recording.js";
+import { outcomeOf } from "./call-store.ts";
+import { HistoryRecorder } from "./recording.ts";
 
 const header = (revision: number): ResponseHeader => ResponseHeader.create({ revision });
 const kv = KeyValue.create({

@@ -10,7 +10,7 @@ import { decodeUtf8 } from "@sagong/base";
 import { EventType, type Event, type WatchResponse } from "@sagong/kv/client";
 import { FilterType, type WatchCreateRequest } from "@sagong/kv/testing";
 import { type CallOptions, type Channel, RpcError } from "@sagong/rpc";
-import { callStore, outcomeOf } from "./call-store.js";
+import { callStore, outcomeOf } from "./call-store.ts";
 import type {
   History,
   KvRequest,
@@ -22,9 +22,9 @@ import type {
   WatchAnswer,
   WatchEvent,
   WatchRecord,
-} from "./history.js";
-import { SharedValues } from "./shared-values.js";
-import { pairOf, revisionOf } from "./convert-operations.js";
+} from "./history.ts";
+import { SharedValues } from "./shared-values.ts";
+import { pairOf, revisionOf } from "./convert-operations.ts";
 
 export interface RecorderOptions {
   /** The observer's monotonic clock, simulated or real. */

@@ -1,7 +1,7 @@
 import { encodeUtf8 } from "@sagong/base";
 import { KeyValue } from "@sagong/kv/client";
 import { describe, expect, it } from "vitest";
-import { SharedValues } from "./shared-values.js";
+import { SharedValues } from "./shared-values.ts";
 
 const keyValueWith = (value: string, modRevision: number) =>
   KeyValue.create({ key: encodeUtf8("k"), value: encodeUtf8(value), modRevision });

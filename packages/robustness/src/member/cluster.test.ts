@@ -8,9 +8,9 @@ import {
   WatchCreateRequest,
 } from "@sagong/kv/testing";
 import { describe, expect, it } from "vitest";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import { Cluster } from "./cluster.js";
-import type { Machine } from "./machine.js";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import { Cluster } from "./cluster.ts";
+import type { Machine } from "./machine.ts";
 
 const { put, range } = KvService.methods;
 

@@ -3,14 +3,14 @@ import { type Random, randomBelow } from "@sagong/base";
 import type { StoreLimits } from "@sagong/kv/parts";
 import { STORE_LIMITS } from "@sagong/kv/testing";
 import type { LogStorage } from "@sagong/raft";
-import { MOSTLY_IN_FILES } from "../disk/block-places.js";
-import type { DiskConditions } from "../disk/disk-operations.js";
-import { SimulatedDisk } from "../disk/simulated-disk.js";
-import { Network } from "../network/network.js";
-import type { NetworkConditions } from "../network/uplink.js";
-import type { SimulatedWorld } from "../world/simulated-world.js";
-import { Machine } from "./machine.js";
-import type { MemberFlags, SimulatedCluster } from "./simulated-member.js";
+import { MOSTLY_IN_FILES } from "../disk/block-places.ts";
+import type { DiskConditions } from "../disk/disk-operations.ts";
+import { SimulatedDisk } from "../disk/simulated-disk.ts";
+import { Network } from "../network/network.ts";
+import type { NetworkConditions } from "../network/uplink.ts";
+import type { SimulatedWorld } from "../world/simulated-world.ts";
+import { Machine } from "./machine.ts";
+import type { MemberFlags, SimulatedCluster } from "./simulated-member.ts";
 
 export interface ClusterOptions {
   readonly world: SimulatedWorld;

@@ -10,10 +10,10 @@ import {
   type OpenState,
   type RunningMember,
 } from "@sagong/kv/parts";
-import type { ServedState } from "../check/rebuilt-states.js";
-import { Digest } from "../trace/digest.js";
-import type { ReadMeter } from "./read-meter.js";
-import type { AppliedDigest } from "./simulated-member.js";
+import type { ServedState } from "../check/rebuilt-states.ts";
+import { Digest } from "../trace/digest.ts";
+import type { ReadMeter } from "./read-meter.ts";
+import type { AppliedDigest } from "./simulated-member.ts";
 import { keysOfLease } from "@sagong/kv/testing";
 
 /**

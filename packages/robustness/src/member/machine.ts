@@ -7,16 +7,16 @@ import { deriveIdentity, type StoreLimits } from "@sagong/kv/parts";
 import { randomLimits } from "@sagong/kv/testing";
 import type { IdleFollowerLimits, LogStorage, RaftStatus, RaftView } from "@sagong/raft";
 import type { Channel } from "@sagong/rpc";
-import type { ServedState } from "../check/rebuilt-states.js";
-import type { SimulatedDisk } from "../disk/simulated-disk.js";
-import type { Network } from "../network/network.js";
-import type { SimulatedWorld } from "../world/simulated-world.js";
-import { digestFullState, servedStateOf } from "./digest-state.js";
-import { MemberClock } from "./member-clock.js";
-import { memberConfig } from "./member-config.js";
-import { MemberProcess } from "./member-process.js";
-import type { ReadMeter } from "./read-meter.js";
-import type { AppliedDigest, Loss, MemberFlags, SimulatedMember } from "./simulated-member.js";
+import type { ServedState } from "../check/rebuilt-states.ts";
+import type { SimulatedDisk } from "../disk/simulated-disk.ts";
+import type { Network } from "../network/network.ts";
+import type { SimulatedWorld } from "../world/simulated-world.ts";
+import { digestFullState, servedStateOf } from "./digest-state.ts";
+import { MemberClock } from "./member-clock.ts";
+import { memberConfig } from "./member-config.ts";
+import { MemberProcess } from "./member-process.ts";
+import type { ReadMeter } from "./read-meter.ts";
+import type { AppliedDigest, Loss, MemberFlags, SimulatedMember } from "./simulated-member.ts";
 
 export interface MachineOptions {
   readonly name: string;

@@ -10,8 +10,8 @@
  * K1 `monotonicMs` never goes back, regardless of changes to the rate and the wall time.
  */
 import { assert, type Clock, type Timer } from "@sagong/base";
-import type { ProcessGate } from "../world/process-gate.js";
-import type { World } from "../world/world.js";
+import type { ProcessGate } from "../world/process-gate.ts";
+import type { World } from "../world/world.ts";
 
 /** All members share this epoch, so that their wall times differ only by their skews. */
 const EPOCH_MS = Date.UTC(2026, 0, 1);

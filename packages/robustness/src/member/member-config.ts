@@ -1,6 +1,6 @@
 /** Configures a simulated member like the daemon, for a static cluster of named nodes. */
 import { checkStoreConfig, STORE_DEFAULTS, type StoreConfig } from "@sagong/kv";
-import type { MemberFlags } from "./simulated-member.js";
+import type { MemberFlags } from "./simulated-member.ts";
 
 export function memberConfig(
   name: string,

@@ -23,15 +23,15 @@ import {
 } from "@sagong/kv/parts";
 import { type LogStorage, RpcTransport, type IdleFollowerLimits } from "@sagong/raft";
 import type { Channel } from "@sagong/rpc";
-import type { SimulatedDisk } from "../disk/simulated-disk.js";
-import type { Network } from "../network/network.js";
-import type { Host } from "../network/network-node.js";
-import { ProcessGate } from "../world/process-gate.js";
-import type { SimulatedWorld } from "../world/simulated-world.js";
-import type { MemberClock } from "./member-clock.js";
-import { nodeOf } from "./member-config.js";
-import { ReadMeter } from "./read-meter.js";
-import { createSimulatedJobThread, type SimulatedJobThread } from "./simulated-job-thread.js";
+import type { SimulatedDisk } from "../disk/simulated-disk.ts";
+import type { Network } from "../network/network.ts";
+import type { Host } from "../network/network-node.ts";
+import { ProcessGate } from "../world/process-gate.ts";
+import type { SimulatedWorld } from "../world/simulated-world.ts";
+import type { MemberClock } from "./member-clock.ts";
+import { nodeOf } from "./member-config.ts";
+import { ReadMeter } from "./read-meter.ts";
+import { createSimulatedJobThread, type SimulatedJobThread } from "./simulated-job-thread.ts";
 
 export interface MemberProcessOptions {
   readonly name: string;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { ProcessGate } from "../world/process-gate.js";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import { MemberClock } from "./member-clock.js";
-import { ReadMeter } from "./read-meter.js";
+import { ProcessGate } from "../world/process-gate.ts";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import { MemberClock } from "./member-clock.ts";
+import { ReadMeter } from "./read-meter.ts";
 
 describe("ReadMeter", () => {
   it("charges blocking reads to the process's clock and later events, but not those of a check", async () => {

@@ -4,8 +4,8 @@
  */
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import type { DiskProcess } from "../disk/disk-operations.js";
-import type { ProcessGate } from "../world/process-gate.js";
+import type { DiskProcess } from "../disk/disk-operations.ts";
+import type { ProcessGate } from "../world/process-gate.ts";
 
 export class ReadMeter implements DiskProcess {
   /** The longest time for which reads have blocked one event. */

@@ -1,9 +1,9 @@
 import { encodeUtf8 } from "@sagong/base";
 import { ClusterService, KvService, PutRequest } from "@sagong/kv/testing";
 import { describe, expect, it } from "vitest";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import { Cluster } from "./cluster.js";
-import type { Machine } from "./machine.js";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import { Cluster } from "./cluster.ts";
+import type { Machine } from "./machine.ts";
 
 /** The timeout in simulated time. */
 const LIMIT_MS = 30_000;

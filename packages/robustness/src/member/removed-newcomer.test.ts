@@ -1,8 +1,8 @@
 import { ClusterService } from "@sagong/kv/testing";
 import { expect, it } from "vitest";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import { Cluster } from "./cluster.js";
-import type { Machine } from "./machine.js";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import { Cluster } from "./cluster.ts";
+import type { Machine } from "./machine.ts";
 
 /** The timeout in simulated time. */
 const LIMIT_MS = 30_000;

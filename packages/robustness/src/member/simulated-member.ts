@@ -4,10 +4,10 @@
  */
 import type { RaftStatus, RaftView } from "@sagong/raft";
 import type { Channel } from "@sagong/rpc";
-import type { SimulatedDisk } from "../disk/simulated-disk.js";
-import type { SimulatedNetwork } from "../network/simulated-network.js";
-import type { World } from "../world/world.js";
-import type { MemberClock } from "./member-clock.js";
+import type { SimulatedDisk } from "../disk/simulated-disk.ts";
+import type { SimulatedNetwork } from "../network/simulated-network.ts";
+import type { World } from "../world/world.ts";
+import type { MemberClock } from "./member-clock.ts";
 
 /** Flags that faults may change between two starts. Default: etcd's values. */
 export interface MemberFlags {

@@ -3,11 +3,11 @@
  */
 import { assertDefined } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { callStore } from "../history/call-store.js";
-import type { KvRequest } from "../history/history.js";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import { Cluster } from "./cluster.js";
-import type { Machine } from "./machine.js";
+import { callStore } from "../history/call-store.ts";
+import type { KvRequest } from "../history/history.ts";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import { Cluster } from "./cluster.ts";
+import type { Machine } from "./machine.ts";
 
 const LIMIT_MS = 120_000;
 const HANG_MS = 30_000;

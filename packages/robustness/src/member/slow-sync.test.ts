@@ -1,8 +1,8 @@
 import { assertDefined } from "@sagong/base";
 import { expect, it } from "vitest";
-import { callStore } from "../history/call-store.js";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import { Cluster } from "./cluster.js";
+import { callStore } from "../history/call-store.ts";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import { Cluster } from "./cluster.ts";
 
 const LIMIT_MS = 60_000;
 

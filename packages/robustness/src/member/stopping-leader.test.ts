@@ -1,9 +1,9 @@
 import { assertDefined } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { callStore } from "../history/call-store.js";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import { Cluster } from "./cluster.js";
-import type { Machine } from "./machine.js";
+import { callStore } from "../history/call-store.ts";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import { Cluster } from "./cluster.ts";
+import type { Machine } from "./machine.ts";
 
 const LIMIT_MS = 60_000;
 

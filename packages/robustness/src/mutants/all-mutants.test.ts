@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { MUTANTS, mutantNamed } from "./all-mutants.js";
-import { ETCD_MUTANTS, ETCD_NOT_COVERED } from "./etcd-mutants.js";
-import { compiledPathOf, mutate } from "./mutant.js";
+import { MUTANTS, mutantNamed } from "./all-mutants.ts";
+import { ETCD_MUTANTS, ETCD_NOT_COVERED } from "./etcd-mutants.ts";
+import { compiledPathOf, mutate } from "./mutant.ts";
 
 const ROOT = new URL("../../../../", import.meta.url);
 

@@ -1,20 +1,20 @@
 /** All mutants, in the order of the reports. */
-import { AUTH_MUTANTS } from "./auth-mutants.js";
-import { CONDITION_MUTANTS } from "./condition-mutants.js";
-import { DEPLOY_MUTANTS } from "./deploy-mutants.js";
-import { ETCD_MUTANTS } from "./etcd-mutants.js";
-import { KV_MUTANTS } from "./kv-mutants.js";
-import { LEASE_MUTANTS } from "./lease-mutants.js";
-import { MEMBERSHIP_MUTANTS } from "./membership-mutants.js";
-import type { Mutant } from "./mutant.js";
-import { PROGRESS_MUTANTS } from "./progress-mutants.js";
-import { RAFT_MUTANTS } from "./raft-mutants.js";
-import { ROLLOUT_MUTANTS } from "./rollout-mutants.js";
-import { SPACE_MUTANTS } from "./space-mutants.js";
-import { STATE_MUTANTS } from "./state-mutants.js";
-import { STORAGE_MUTANTS } from "./storage-mutants.js";
-import { WATCH_MUTANTS } from "./watch-mutants.js";
-import { WORKLOAD_MUTANTS } from "./workload-mutants.js";
+import { AUTH_MUTANTS } from "./auth-mutants.ts";
+import { CONDITION_MUTANTS } from "./condition-mutants.ts";
+import { DEPLOY_MUTANTS } from "./deploy-mutants.ts";
+import { ETCD_MUTANTS } from "./etcd-mutants.ts";
+import { KV_MUTANTS } from "./kv-mutants.ts";
+import { LEASE_MUTANTS } from "./lease-mutants.ts";
+import { MEMBERSHIP_MUTANTS } from "./membership-mutants.ts";
+import type { Mutant } from "./mutant.ts";
+import { PROGRESS_MUTANTS } from "./progress-mutants.ts";
+import { RAFT_MUTANTS } from "./raft-mutants.ts";
+import { ROLLOUT_MUTANTS } from "./rollout-mutants.ts";
+import { SPACE_MUTANTS } from "./space-mutants.ts";
+import { STATE_MUTANTS } from "./state-mutants.ts";
+import { STORAGE_MUTANTS } from "./storage-mutants.ts";
+import { WATCH_MUTANTS } from "./watch-mutants.ts";
+import { WORKLOAD_MUTANTS } from "./workload-mutants.ts";
 
 export const MUTANTS: readonly Mutant[] = [
   ...ETCD_MUTANTS,

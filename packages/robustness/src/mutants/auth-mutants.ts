@@ -2,8 +2,8 @@
  * Mistakes in user and role checks: a check is skipped, runs at the wrong time, or uses the wrong
  * data.
  */
-import type { Mutant } from "./mutant.js";
-import { CONTENDED, repeatInRounds, spanAllRounds } from "./mutant-hints.js";
+import type { Mutant } from "./mutant.ts";
+import { CONTENDED, repeatInRounds, spanAllRounds } from "./mutant-hints.ts";
 
 const ROUNDS = { count: 5, everyMs: 3_500 };
 const RIGHTS_CHANGE = [spanAllRounds(ROUNDS, "auth-change", {})];

@@ -1,6 +1,6 @@
 /** Mistakes that do harm only on a slow link, on a slow disk, or with much data. */
-import { SHORT_LOG } from "./mutant-hints.js";
-import type { Mutant } from "./mutant.js";
+import { SHORT_LOG } from "./mutant-hints.ts";
+import type { Mutant } from "./mutant.ts";
 
 const CONNECTION = "packages/rpc/src/http2/connection";
 

@@ -1,5 +1,5 @@
 /** Mistakes that `sagong deploy` has had. The generated histories of a project must find them. */
-import type { Mutant } from "./mutant.js";
+import type { Mutant } from "./mutant.ts";
 
 export const DEPLOY_MUTANTS: readonly Mutant[] = [
   {

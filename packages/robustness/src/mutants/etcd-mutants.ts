@@ -3,8 +3,8 @@
  * README). Each mutant breaks the same promise in the same circumstances, through a mistake that
  * our code could contain. The faulty lines differ from etcd's, because the designs differ.
  */
-import type { Mutant } from "./mutant.js";
-import { CONTENDED, repeatInRounds, SHORT_LOG, spanAllRounds, WATCHED } from "./mutant-hints.js";
+import type { Mutant } from "./mutant.ts";
+import { CONTENDED, repeatInRounds, SHORT_LOG, spanAllRounds, WATCHED } from "./mutant-hints.ts";
 
 const ROUNDS = { count: 6, everyMs: 3_500 };
 const SNAPSHOTS = repeatInRounds({ count: 4, everyMs: 5_000 }, [

@@ -1,6 +1,6 @@
 /** Mistakes in the key-value store: requests, revisions, transactions, compaction, quota. */
-import type { Mutant } from "./mutant.js";
-import { CONTENDED, repeatInRounds, spanAllRounds } from "./mutant-hints.js";
+import type { Mutant } from "./mutant.ts";
+import { CONTENDED, repeatInRounds, spanAllRounds } from "./mutant-hints.ts";
 
 const KV = "packages/kv/src";
 const ROUNDS = { count: 4, everyMs: 5_000 };

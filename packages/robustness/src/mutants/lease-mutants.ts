@@ -1,6 +1,6 @@
 /** Mistakes in leases: when they end, which keys are attached to them, and who may end them. */
-import type { Mutant } from "./mutant.js";
-import { CONTENDED, repeatInRounds } from "./mutant-hints.js";
+import type { Mutant } from "./mutant.ts";
+import { CONTENDED, repeatInRounds } from "./mutant-hints.ts";
 
 const KV = "packages/kv/src";
 

@@ -1,6 +1,6 @@
 /** Mistakes in the membership of the group: changes, learners, and removed members. */
-import type { Mutant } from "./mutant.js";
-import { CONTENDED, repeatInRounds, SHORT_LOG, spanAllRounds } from "./mutant-hints.js";
+import type { Mutant } from "./mutant.ts";
+import { CONTENDED, repeatInRounds, SHORT_LOG, spanAllRounds } from "./mutant-hints.ts";
 
 const RAFT = "packages/raft/src/core";
 const CLUSTER = "packages/kv/src/cluster";

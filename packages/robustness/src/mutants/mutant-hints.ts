@@ -1,7 +1,7 @@
 /** Building blocks for hints: faults in a fixed order that is repeated, and clients that are always busy. */
-import type { ScheduledFault } from "../faults/fault.js";
-import type { MemberFlags } from "../member/simulated-member.js";
-import type { TrafficProfile } from "../traffic/traffic-profile.js";
+import type { ScheduledFault } from "../faults/fault.ts";
+import type { MemberFlags } from "../member/simulated-member.ts";
+import type { TrafficProfile } from "../traffic/traffic-profile.ts";
 
 /** A fault in a round. `atMs` is relative to the start of the round. */
 export type RoundFault = Pick<ScheduledFault, "fault" | "atMs"> &

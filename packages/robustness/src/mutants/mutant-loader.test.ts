@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
-import { MUTANT_MARK } from "./mutant-loader.js";
+import { MUTANT_MARK } from "./mutant-loader.ts";
 
 const DIST = new URL("../../dist/mutants/", import.meta.url).href;
 const QUORUM = new URL("../../../raft/dist/core/quorum.js", import.meta.url).href;

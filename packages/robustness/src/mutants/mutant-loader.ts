@@ -8,8 +8,8 @@
  */
 import { type LoadFnOutput, registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
-import { mutantNamed } from "./all-mutants.js";
-import { compiledPathOf, type Mutant, mutate } from "./mutant.js";
+import { mutantNamed } from "./all-mutants.ts";
+import { compiledPathOf, type Mutant, mutate } from "./mutant.ts";
 
 export const MUTANT_MARK = "sagong.mutant";
 

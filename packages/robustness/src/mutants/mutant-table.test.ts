@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { mutantNamed } from "./all-mutants.js";
-import { renderMutantTable } from "./mutant-table.js";
+import { mutantNamed } from "./all-mutants.ts";
+import { renderMutantTable } from "./mutant-table.ts";
 
 it("renderMutantTable() gives each mutant an aligned row, and counts those caught", () => {
   const table = renderMutantTable([

@@ -1,6 +1,6 @@
 /** Renders the result for each mutant as aligned text, with one row each. */
-import type { Verdict } from "./test-mutant.js";
-import type { Mutant } from "./mutant.js";
+import type { Verdict } from "./test-mutant.ts";
+import type { Mutant } from "./mutant.ts";
 
 export interface TestedMutant {
   readonly mutant: Mutant;

@@ -4,13 +4,13 @@
  * (`mutant-loader.ts`). No file on disk is changed, and other processes are not affected.
  */
 
-import type { Guarantee } from "../check/guarantees.js";
-import type { ScheduledFault } from "../faults/fault.js";
-import type { MemberFlags } from "../member/simulated-member.js";
-import type { RolloutGuarantee } from "../rollout/rollout-guarantees.js";
-import type { SpaceGuarantee } from "../simulation/simulate-space.js";
-import type { RunConditions } from "../simulation/simulation.js";
-import type { TrafficProfile } from "../traffic/traffic-profile.js";
+import type { Guarantee } from "../check/guarantees.ts";
+import type { ScheduledFault } from "../faults/fault.ts";
+import type { MemberFlags } from "../member/simulated-member.ts";
+import type { RolloutGuarantee } from "../rollout/rollout-guarantees.ts";
+import type { SpaceGuarantee } from "../simulation/simulate-space.ts";
+import type { RunConditions } from "../simulation/simulation.ts";
+import type { TrafficProfile } from "../traffic/traffic-profile.ts";
 
 /** The guarantees of the checkers for histories and members, and those that a simulation checks itself. */
 export type CheckedGuarantee =

@@ -1,6 +1,6 @@
 /** Mistakes that let one troubled member stop a healthy majority, or keep it from catching up. */
-import { CONTENDED, SHORT_LOG } from "./mutant-hints.js";
-import type { Mutant } from "./mutant.js";
+import { CONTENDED, SHORT_LOG } from "./mutant-hints.ts";
+import type { Mutant } from "./mutant.ts";
 
 export const PROGRESS_MUTANTS: readonly Mutant[] = [
   {

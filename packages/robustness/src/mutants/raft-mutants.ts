@@ -1,6 +1,6 @@
 /** Mistakes in consensus: elections, replication, commits, reads, snapshots. */
-import type { Mutant } from "./mutant.js";
-import { CONTENDED, repeatInRounds, SHORT_LOG, spanAllRounds } from "./mutant-hints.js";
+import type { Mutant } from "./mutant.ts";
+import { CONTENDED, repeatInRounds, SHORT_LOG, spanAllRounds } from "./mutant-hints.ts";
 
 const RAFT = "packages/raft/src";
 const ROUNDS = { count: 3, everyMs: 7_000 };

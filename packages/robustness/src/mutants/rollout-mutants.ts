@@ -2,7 +2,7 @@
  * Orchestrator mistakes that the rollout simulation must find. Some are real bugs that it has
  * found; the rest would be easy to make.
  */
-import type { Mutant } from "./mutant.js";
+import type { Mutant } from "./mutant.ts";
 
 const CONTROLLERS = "packages/controllers/src";
 

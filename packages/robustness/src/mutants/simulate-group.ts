@@ -5,7 +5,7 @@
  */
 import { errorText } from "@sagong/base";
 import { simulate } from "@sagong/raft/testing";
-import type { Violation } from "../history/history.js";
+import type { Violation } from "../history/history.ts";
 
 const STEPS = 1_500;
 

@@ -3,7 +3,7 @@
  * for mistakes that depend on certain keys or requests and need only one member.
  */
 import { simulateRebuilds } from "@sagong/kv/testing";
-import type { Violation } from "../history/history.js";
+import type { Violation } from "../history/history.ts";
 
 export async function simulateState({
   seed,

@@ -1,5 +1,5 @@
 /** Mistakes in the accounting of space. */
-import type { Mutant } from "./mutant.js";
+import type { Mutant } from "./mutant.ts";
 
 const BACKEND = "packages/kv/src/backend";
 const ON_SMALL_DISKS = { class: "own: space", simulation: "space" } as const;

@@ -1,5 +1,5 @@
 /** Mistakes that make a rebuilt state differ from the one that was served. */
-import type { Mutant } from "./mutant.js";
+import type { Mutant } from "./mutant.ts";
 
 const MVCC = "packages/kv/src/mvcc";
 const IN_ONE_STATE = { simulation: "state", expects: ["rebuilt-as-served"] } as const;

@@ -1,8 +1,8 @@
 /** Mistakes in the data on disk: the log's files, the database, snapshots, and recovery. */
-import { MOSTLY_IN_LEVELDB } from "../disk/block-places.js";
-import type { TrafficProfile } from "../traffic/traffic-profile.js";
-import type { Mutant } from "./mutant.js";
-import { RARELY_CHANGED, repeatInRounds, spanAllRounds } from "./mutant-hints.js";
+import { MOSTLY_IN_LEVELDB } from "../disk/block-places.ts";
+import type { TrafficProfile } from "../traffic/traffic-profile.ts";
+import type { Mutant } from "./mutant.ts";
+import { RARELY_CHANGED, repeatInRounds, spanAllRounds } from "./mutant-hints.ts";
 
 const LOG = "packages/raft/src/storage";
 const BACKEND = "packages/kv/src/backend";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { mutantNamed } from "./all-mutants.js";
-import { testMutant, type RunRequest, type SeedRun } from "./test-mutant.js";
+import { mutantNamed } from "./all-mutants.ts";
+import { testMutant, type RunRequest, type SeedRun } from "./test-mutant.ts";
 
 const mutant = mutantNamed("read-before-applied");
 const limits = { seeds: 5, budgetMs: 1_000 };

@@ -6,9 +6,9 @@
  * a suite that always fails would find every mutant.
  */
 import { errorText } from "@sagong/base";
-import type { Violation } from "../history/history.js";
-import { MOSTLY_IN_FILES } from "../disk/block-places.js";
-import type { Mutant, MutantHints, SimulationName } from "./mutant.js";
+import type { Violation } from "../history/history.ts";
+import { MOSTLY_IN_FILES } from "../disk/block-places.ts";
+import type { Mutant, MutantHints, SimulationName } from "./mutant.ts";
 
 /** A series of simulator runs. */
 export interface RunRequest {

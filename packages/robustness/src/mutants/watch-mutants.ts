@@ -1,5 +1,5 @@
 /** Mistakes in watches: the start revision, the events, and the event order. */
-import type { Mutant } from "./mutant.js";
+import type { Mutant } from "./mutant.ts";
 
 const KV = "packages/kv/src";
 

@@ -2,8 +2,8 @@
  * Mistakes in controllers other than the Deployment controller. Each controller's workload must
  * find its mistakes.
  */
-import type { Mutant } from "./mutant.js";
-import type { RolloutGuarantee } from "../rollout/rollout-guarantees.js";
+import type { Mutant } from "./mutant.ts";
+import type { RolloutGuarantee } from "../rollout/rollout-guarantees.ts";
 
 const CONTROLLERS = "packages/controllers/src";
 

@@ -9,10 +9,10 @@
  * N2 a side that has closed receives nothing more from the other one.
  */
 import { RpcError, StatusCode } from "@sagong/rpc";
-import type { World } from "../world/world.js";
-import type { Link } from "./link.js";
-import type { Host, NetworkNode, Port } from "./network-node.js";
-import type { Flow } from "./uplink.js";
+import type { World } from "../world/world.ts";
+import type { Link } from "./link.ts";
+import type { Host, NetworkNode, Port } from "./network-node.ts";
+import type { Flow } from "./uplink.ts";
 
 /** The keepalive of our channel: it sends a PING after 10 s of silence, and gives up 5 s later. */
 const SILENCE_MS = 15_000;

@@ -4,8 +4,8 @@
  * sent again afterwards, as in TCP. The connection handles the consequences.
  */
 import { type Random, randomFraction } from "@sagong/base";
-import type { World } from "../world/world.js";
-import type { LinkState } from "./simulated-network.js";
+import type { World } from "../world/world.ts";
+import type { LinkState } from "./simulated-network.ts";
 
 /** A local network without faults. */
 export const GOOD_LINK: LinkState = {

@@ -1,8 +1,8 @@
 /** A machine or client in the network, and the process on it that listens, if there is one. */
 import type { AnyMethod, ServiceImplementation } from "@sagong/rpc";
-import type { ProcessGate } from "../world/process-gate.js";
-import type { Connection } from "./connection.js";
-import type { Uplink } from "./uplink.js";
+import type { ProcessGate } from "../world/process-gate.ts";
+import type { Connection } from "./connection.ts";
+import type { Uplink } from "./uplink.ts";
 
 /** Like the daemon, a member listens on two ports: for clients, and for its peers. */
 export type Port = "client" | "peer";

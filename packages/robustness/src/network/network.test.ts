@@ -8,9 +8,9 @@ import {
 } from "@sagong/kv/testing";
 import { implement, Outbox, type Channel } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import { ProcessGate } from "../world/process-gate.js";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import { Network } from "./network.js";
+import { ProcessGate } from "../world/process-gate.ts";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import { Network } from "./network.ts";
 
 const REQUEST = PutRequest.create({ key: encodeUtf8("a") });
 const CREATE = WatchCreateRequest.create({ key: encodeUtf8("a") });

@@ -8,14 +8,14 @@
 import type { Clock } from "@sagong/base";
 import { decodeMessages, describeMessage, PeerService } from "@sagong/raft/wire";
 import type { AnyMethod, Channel } from "@sagong/rpc";
-import type { ProcessGate } from "../world/process-gate.js";
-import type { SimulatedWorld } from "../world/simulated-world.js";
-import { Connection } from "./connection.js";
-import { GOOD_LINK, Link } from "./link.js";
-import { Host, type NetworkNode, type Port } from "./network-node.js";
-import { type MessageInterceptor, SimulatedChannel } from "./simulated-channel.js";
-import type { LinkState, SimulatedNetwork } from "./simulated-network.js";
-import { type NetworkConditions, Uplink } from "./uplink.js";
+import type { ProcessGate } from "../world/process-gate.ts";
+import type { SimulatedWorld } from "../world/simulated-world.ts";
+import { Connection } from "./connection.ts";
+import { GOOD_LINK, Link } from "./link.ts";
+import { Host, type NetworkNode, type Port } from "./network-node.ts";
+import { type MessageInterceptor, SimulatedChannel } from "./simulated-channel.ts";
+import type { LinkState, SimulatedNetwork } from "./simulated-network.ts";
+import { type NetworkConditions, Uplink } from "./uplink.ts";
 
 const ALL = "*";
 

@@ -14,10 +14,10 @@ import {
   toRpcError,
 } from "@sagong/rpc";
 import { encodeMessage } from "@sagong/rpc/message";
-import { certificateOf } from "./client-certificate.js";
-import type { ConnectionResource, Connection } from "./connection.js";
-import type { HalfStream } from "./half-stream.js";
-import type { ServedMethod } from "./network-node.js";
+import { certificateOf } from "./client-certificate.ts";
+import type { ConnectionResource, Connection } from "./connection.ts";
+import type { HalfStream } from "./half-stream.ts";
+import type { ServedMethod } from "./network-node.ts";
 
 /**
  * The error that request readers get when the call has ended. One instance is shared, because there

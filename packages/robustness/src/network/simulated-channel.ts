@@ -16,10 +16,10 @@ import {
 } from "@sagong/rpc";
 import { encodeMessage } from "@sagong/rpc/message";
 import type { AnyMethod } from "@sagong/rpc";
-import type { ConnectionResource, Connection } from "./connection.js";
-import { HalfStream, type HalfStreamCarrier } from "./half-stream.js";
-import type { Host, Port, ServedMethod } from "./network-node.js";
-import { type OpenServerCall, serveStream, serveUnary } from "./server-call.js";
+import type { ConnectionResource, Connection } from "./connection.ts";
+import { HalfStream, type HalfStreamCarrier } from "./half-stream.ts";
+import type { Host, Port, ServedMethod } from "./network-node.ts";
+import { type OpenServerCall, serveStream, serveUnary } from "./server-call.ts";
 
 export interface SimulatedChannelOptions {
   readonly port: Port;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import { type Flow, type NetworkConditions, Uplink } from "./uplink.js";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import { type Flow, type NetworkConditions, Uplink } from "./uplink.ts";
 
 const MEGABYTE = 1_000_000;
 

@@ -7,8 +7,8 @@
  * Not simulated: a loss does not shrink the window, and there is no shared queue in a router.
  */
 import { type Random, randomFraction } from "@sagong/base";
-import type { World } from "../world/world.js";
-import { RESEND_MS } from "./link.js";
+import type { World } from "../world/world.ts";
+import { RESEND_MS } from "./link.ts";
 
 export interface NetworkConditions {
   readonly roundTripMs: number;

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { cleanText, fitText, textWidth } from "./clean-text.js";
+import { cleanText, fitText, textWidth } from "./clean-text.ts";
 
 describe("cleanText()", () => {
   it("escapes terminal control characters", () => {

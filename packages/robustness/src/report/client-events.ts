@@ -1,6 +1,6 @@
-import { describeCall } from "../check/describe-operation.js";
-import type { History } from "../history/history.js";
-import type { TraceEvent } from "../trace/trace.js";
+import { describeCall } from "../check/describe-operation.ts";
+import type { History } from "../history/history.ts";
+import type { TraceEvent } from "../trace/trace.ts";
 
 /**
  * Adds client calls to a run's events. Each call is placed at the time of its answer, or at its

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { exampleRun } from "../../test/support/example-run.js";
-import { renderHtml } from "./html.js";
-import { timelineOf } from "./timeline.js";
+import { exampleRun } from "../../test/support/example-run.ts";
+import { renderHtml } from "./html.ts";
+import { timelineOf } from "./timeline.ts";
 
 const HOSTILE = `</script><script>document.title="hacked"</script><!-- <b onclick='x'>"&amp;\u2028\0`;
 

@@ -8,8 +8,8 @@
  */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import type { RecordedRun } from "./recorded-run.js";
-import { timelineOf } from "./timeline.js";
+import type { RecordedRun } from "./recorded-run.ts";
+import { timelineOf } from "./timeline.ts";
 
 export function renderHtml(run: RecordedRun): string {
   const script = bundle();

@@ -1,4 +1,4 @@
-import type { TraceEvent, TraceRole } from "../trace/trace.js";
+import type { TraceEvent, TraceRole } from "../trace/trace.ts";
 
 /** The state of a member at one moment of a run, derived from the events. */
 export interface MemberState {

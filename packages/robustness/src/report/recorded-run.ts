@@ -1,5 +1,5 @@
-import type { History, Violation } from "../history/history.js";
-import type { TraceEvent } from "../trace/trace.js";
+import type { History, Violation } from "../history/history.ts";
+import type { TraceEvent } from "../trace/trace.ts";
 
 /** A run as the reports show it. It may come from the simulator or from real processes. */
 export interface RecordedRun {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { renderSummary, type RunResult, summarize } from "./summary.js";
+import { renderSummary, type RunResult, summarize } from "./summary.ts";
 
 const result = (seed: number, more: Partial<RunResult> = {}): RunResult => ({
   seed,

@@ -3,8 +3,8 @@
  * operations, faults by kind, caught mutants. `summarize()` returns plain data, which is also the
  * JSON report. `renderSummary()` returns aligned text.
  */
-import type { Violation } from "../history/history.js";
-import { cleanText, fitText, textWidth } from "./clean-text.js";
+import type { Violation } from "../history/history.ts";
+import { cleanText, fitText, textWidth } from "./clean-text.ts";
 
 /** The result of one run. */
 export interface RunResult {

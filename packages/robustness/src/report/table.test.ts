@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { exampleRun } from "../../test/support/example-run.js";
-import type { TraceEvent } from "../trace/trace.js";
-import { textWidth } from "./clean-text.js";
-import { renderTable } from "./table.js";
+import { exampleRun } from "../../test/support/example-run.ts";
+import type { TraceEvent } from "../trace/trace.ts";
+import { textWidth } from "./clean-text.ts";
+import { renderTable } from "./table.ts";
 
 const members = ["m1", "m2", "m3"];
 

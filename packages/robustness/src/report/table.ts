@@ -7,11 +7,11 @@
  *    8.850s  L3    f3    f3    fault    ┌ network/cut m1 from m2, m3
  *    9.001s  L3    p3*   f3    raft       m2 pre-candidate, term 3
  */
-import type { History, Violation } from "../history/history.js";
-import type { TraceEvent, TraceKind, TraceRole } from "../trace/trace.js";
-import { cleanText, fitText, textWidth } from "./clean-text.js";
-import { addClientEvents } from "./client-events.js";
-import { type MemberState, MemberStates } from "./member-states.js";
+import type { History, Violation } from "../history/history.ts";
+import type { TraceEvent, TraceKind, TraceRole } from "../trace/trace.ts";
+import { cleanText, fitText, textWidth } from "./clean-text.ts";
+import { addClientEvents } from "./client-events.ts";
+import { type MemberState, MemberStates } from "./member-states.ts";
 
 export interface TableOptions {
   /** The names of the lanes, in order. */

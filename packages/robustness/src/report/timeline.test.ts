@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { exampleRun } from "../../test/support/example-run.js";
-import type { Operation } from "../history/history.js";
-import type { TraceEvent } from "../trace/trace.js";
-import { timelineOf } from "./timeline.js";
+import { exampleRun } from "../../test/support/example-run.ts";
+import type { Operation } from "../history/history.ts";
+import type { TraceEvent } from "../trace/trace.ts";
+import { timelineOf } from "./timeline.ts";
 
 const spanText = (run: Parameters<typeof timelineOf>[0], lane: number): string[] =>
   timelineOf(run)

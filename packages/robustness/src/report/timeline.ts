@@ -5,13 +5,13 @@
  *
  * T1 every event of the run is drawn, listed, or counted in `leftOut`.
  */
-import { describeOperation, describeRequest } from "../check/describe-operation.js";
-import type { History, Operation, Violation } from "../history/history.js";
-import type { TraceEvent, TraceKind } from "../trace/trace.js";
-import { cleanText } from "./clean-text.js";
-import { addClientEvents } from "./client-events.js";
-import { type MemberState, MemberStates } from "./member-states.js";
-import type { RecordedRun } from "./recorded-run.js";
+import { describeOperation, describeRequest } from "../check/describe-operation.ts";
+import type { History, Operation, Violation } from "../history/history.ts";
+import type { TraceEvent, TraceKind } from "../trace/trace.ts";
+import { cleanText } from "./clean-text.ts";
+import { addClientEvents } from "./client-events.ts";
+import { type MemberState, MemberStates } from "./member-states.ts";
+import type { RecordedRun } from "./recorded-run.ts";
 
 export interface Timeline {
   readonly title: string;

@@ -8,9 +8,9 @@ import { loadSchema } from "@sagong/api/load-schema";
 import { InProcessClient, Registry } from "@sagong/apiserver/registry";
 import { type Random, randomBelow, silentLogger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import type { World } from "../world/world.js";
-import { SimulatedProcess } from "./simulated-process.js";
-import { StoreLink, type SimulatedStore } from "./simulated-store.js";
+import type { World } from "../world/world.ts";
+import { SimulatedProcess } from "./simulated-process.ts";
+import { StoreLink, type SimulatedStore } from "./simulated-store.ts";
 
 /** One run of an API server. */
 export class ApiServer {

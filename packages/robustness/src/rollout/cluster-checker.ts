@@ -5,13 +5,13 @@
  */
 import type { KubeObject } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { World } from "../world/world.js";
-import { ownerOf } from "./object-facts.js";
-import type { SimulatedProcess } from "./simulated-process.js";
-import type { StoreChange, SimulatedStore } from "./simulated-store.js";
-import type { RequestObserver, Verb } from "./simulated-watch.js";
-import type { ViolationLog } from "./violation-log.js";
-import type { RequestOrigin } from "./workload.js";
+import type { World } from "../world/world.ts";
+import { ownerOf } from "./object-facts.ts";
+import type { SimulatedProcess } from "./simulated-process.ts";
+import type { StoreChange, SimulatedStore } from "./simulated-store.ts";
+import type { RequestObserver, Verb } from "./simulated-watch.ts";
+import type { ViolationLog } from "./violation-log.ts";
+import type { RequestOrigin } from "./workload.ts";
 
 /**
  * Dependents may still be created for this long after their owner's deletion. The cause can be a

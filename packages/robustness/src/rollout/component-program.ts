@@ -1,9 +1,9 @@
 /** A component of the control plane that can be killed, stopped and started again. Each run is a process. */
 import type { Logger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import type { SimulatedWorld } from "../world/simulated-world.js";
-import { SimulatedProcess } from "./simulated-process.js";
-import type { NetworkState } from "./simulated-watch.js";
+import type { SimulatedWorld } from "../world/simulated-world.ts";
+import { SimulatedProcess } from "./simulated-process.ts";
+import type { NetworkState } from "./simulated-watch.ts";
 
 export interface Program {
   readonly link: NetworkState;

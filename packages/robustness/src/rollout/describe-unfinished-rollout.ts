@@ -4,8 +4,8 @@
  */
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { filterOwnedBy, isServing } from "./object-facts.js";
-import type { SimulatedStore } from "./simulated-store.js";
+import { filterOwnedBy, isServing } from "./object-facts.ts";
+import type { SimulatedStore } from "./simulated-store.ts";
 
 export function describeUnfinishedRollout(store: SimulatedStore): string | undefined {
   // The cast is safe, because the key prefix determines the type.

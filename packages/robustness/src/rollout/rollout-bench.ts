@@ -7,12 +7,12 @@ import { DEPLOYMENTS, POD_DISRUPTION_BUDGETS, SERVICES } from "@sagong/api";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import { describeUnfinishedRollout } from "./describe-unfinished-rollout.js";
-import { RolloutCluster } from "./rollout-cluster.js";
-import type { Workload } from "./workload.js";
-import { labelledTemplate, NAMESPACE, templateOf } from "./workloads/pod-template.js";
-import { create, patch } from "./workloads/user-actions.js";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import { describeUnfinishedRollout } from "./describe-unfinished-rollout.ts";
+import { RolloutCluster } from "./rollout-cluster.ts";
+import type { Workload } from "./workload.ts";
+import { labelledTemplate, NAMESPACE, templateOf } from "./workloads/pod-template.ts";
+import { create, patch } from "./workloads/user-actions.ts";
 
 const NAME = "web";
 /** Time until a pod is ready. */

@@ -1,6 +1,6 @@
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { describe, expect, it } from "vitest";
-import { boundsOf } from "./rollout-bounds.js";
+import { boundsOf } from "./rollout-bounds.ts";
 
 type Amount = number | string | undefined;
 

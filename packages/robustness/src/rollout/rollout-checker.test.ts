@@ -1,9 +1,9 @@
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { beforeEach, describe, expect, it } from "vitest";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import { RolloutChecker } from "./rollout-checker.js";
-import { SimulatedProcess } from "./simulated-process.js";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import { RolloutChecker } from "./rollout-checker.ts";
+import { SimulatedProcess } from "./simulated-process.ts";
 
 let world: SimulatedWorld;
 let checker: RolloutChecker;

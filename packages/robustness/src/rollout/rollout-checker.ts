@@ -29,14 +29,14 @@ import { equalTrees } from "@sagong/api/codec";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Event, Pod } from "@sagong/api/gen/core-v1";
 import { addToGroup } from "@sagong/base";
-import type { Violation } from "../history/history.js";
-import type { World } from "../world/world.js";
-import { isActive, isLive, ownerOf } from "./object-facts.js";
-import { boundsOf } from "./rollout-bounds.js";
-import { EPOCH_MS, type SimulatedProcess } from "./simulated-process.js";
-import type { StoreChange } from "./simulated-store.js";
-import type { RequestObserver, Verb } from "./simulated-watch.js";
-import { ViolationLog } from "./violation-log.js";
+import type { Violation } from "../history/history.ts";
+import type { World } from "../world/world.ts";
+import { isActive, isLive, ownerOf } from "./object-facts.ts";
+import { boundsOf } from "./rollout-bounds.ts";
+import { EPOCH_MS, type SimulatedProcess } from "./simulated-process.ts";
+import type { StoreChange } from "./simulated-store.ts";
+import type { RequestObserver, Verb } from "./simulated-watch.ts";
+import { ViolationLog } from "./violation-log.ts";
 
 /** Maximum time from reading the informers to sending the last write: the longest reconciliation. */
 const REASONING_MS = 10_000;

@@ -3,9 +3,9 @@
  * actions, and the faults with their times. A plan can be printed, shortened and run again.
  */
 import { randomBelow, seededRandom } from "@sagong/base";
-import { type ClusterSize, type FaultStep, isNodeFault, planFaults } from "./fault-plan.js";
-import type { UserAction, UserStep, Workload } from "./workload.js";
-import { DEPLOYMENT } from "./workloads/deployment.js";
+import { type ClusterSize, type FaultStep, isNodeFault, planFaults } from "./fault-plan.ts";
+import type { UserAction, UserStep, Workload } from "./workload.ts";
+import { DEPLOYMENT } from "./workloads/deployment.ts";
 
 export type RolloutStep = UserStep | FaultStep;
 

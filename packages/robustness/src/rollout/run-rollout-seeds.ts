@@ -2,11 +2,11 @@
  * Makes many runs, one per seed, and sums up their results. For a failed run it finds the shortest
  * plan that still fails, and shows the events.
  */
-import type { Violation } from "../history/history.js";
-import type { TraceEvent } from "../trace/trace.js";
-import { planRollout, type RolloutPlan } from "./rollout-plan.js";
-import { simulateRollout } from "./simulate-rollout.js";
-import { workloadNamed } from "./workloads/all-workloads.js";
+import type { Violation } from "../history/history.ts";
+import type { TraceEvent } from "../trace/trace.ts";
+import { planRollout, type RolloutPlan } from "./rollout-plan.ts";
+import { simulateRollout } from "./simulate-rollout.ts";
+import { workloadNamed } from "./workloads/all-workloads.ts";
 
 /** The parameters that determine a run. */
 export interface RolloutRun {

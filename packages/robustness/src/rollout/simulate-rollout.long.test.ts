@@ -5,12 +5,12 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { beforeAll, describe, expect, it } from "vitest";
-import { ROLLOUT_MUTANTS } from "../mutants/rollout-mutants.js";
-import { WORKLOAD_MUTANTS } from "../mutants/workload-mutants.js";
-import { planRollout } from "./rollout-plan.js";
-import type { RolloutOutcome, RolloutRun } from "./run-rollout-seeds.js";
-import { simulateRollout } from "./simulate-rollout.js";
-import { WORKLOADS } from "./workloads/all-workloads.js";
+import { ROLLOUT_MUTANTS } from "../mutants/rollout-mutants.ts";
+import { WORKLOAD_MUTANTS } from "../mutants/workload-mutants.ts";
+import { planRollout } from "./rollout-plan.ts";
+import type { RolloutOutcome, RolloutRun } from "./run-rollout-seeds.ts";
+import { simulateRollout } from "./simulate-rollout.ts";
+import { WORKLOADS } from "./workloads/all-workloads.ts";
 
 const TIMEOUT_MS = 240_000;
 const FIRST_SEED = 1;

@@ -7,12 +7,12 @@
  *   plan ─▶ safety: users' changes and faults, every change of the store judged
  *        ─▶ liveness: all is healed, the last template works: converged within `LIVENESS_MS`
  */
-import type { Violation } from "../history/history.js";
-import type { TraceEvent } from "../trace/trace.js";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import { RolloutCluster } from "./rollout-cluster.js";
-import { planRollout, type RolloutPlan } from "./rollout-plan.js";
-import { workloadNamed } from "./workloads/all-workloads.js";
+import type { Violation } from "../history/history.ts";
+import type { TraceEvent } from "../trace/trace.ts";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import { RolloutCluster } from "./rollout-cluster.ts";
+import { planRollout, type RolloutPlan } from "./rollout-plan.ts";
+import { workloadNamed } from "./workloads/all-workloads.ts";
 
 export interface SimulateRolloutOptions {
   /** The seed, which must be a safe integer. */

@@ -26,8 +26,8 @@ import {
   type RequestOptions,
   type WatchOptions,
 } from "@sagong/client";
-import type { ApiServer, ApiServers } from "./api-servers.js";
-import { SimulatedWatch, type LinkContext, type Verb } from "./simulated-watch.js";
+import type { ApiServer, ApiServers } from "./api-servers.ts";
+import { SimulatedWatch, type LinkContext, type Verb } from "./simulated-watch.ts";
 
 const REQUEST_MAX_MS = 500;
 /** Timeout after which a silent connection is dropped, as with HTTP/2 PINGs. */

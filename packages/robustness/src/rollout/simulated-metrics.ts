@@ -6,9 +6,9 @@
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodMetrics } from "@sagong/api/kinds";
-import { isServing } from "./object-facts.js";
-import { EPOCH_MS } from "./simulated-process.js";
-import type { SimulatedStore } from "./simulated-store.js";
+import { isServing } from "./object-facts.ts";
+import { EPOCH_MS } from "./simulated-process.ts";
+import type { SimulatedStore } from "./simulated-store.ts";
 
 /** The load of all pods together, in thousandths of a CPU. Empty means that there are no metrics. */
 export const LOAD_ANNOTATION = "simulation/load-milli";

@@ -10,14 +10,14 @@ import { randomBelow, silentLogger, type Timer } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { Informer } from "@sagong/client/informer";
 import { Heartbeat, type NodeFacts, StatusManager } from "@sagong/node";
-import type { World } from "../world/world.js";
-import { EPOCH_MS, SimulatedProcess } from "./simulated-process.js";
+import type { World } from "../world/world.ts";
+import { EPOCH_MS, SimulatedProcess } from "./simulated-process.ts";
 import {
   CRASHES_ANNOTATION,
   FAIL_PERCENT_ANNOTATION,
   READY_MS_ANNOTATION,
   RUN_MS_ANNOTATION,
-} from "./workloads/pod-template.js";
+} from "./workloads/pod-template.ts";
 
 /** A container runs for this long before it crashes, and then waits equally long. */
 const CRASH_MS = 1_500;

@@ -3,8 +3,8 @@
  * the same time, as Kubernetes requires: it compares times from different machines.
  */
 import type { Clock, Random } from "@sagong/base";
-import { ProcessGate } from "../world/process-gate.js";
-import type { World } from "../world/world.js";
+import { ProcessGate } from "../world/process-gate.ts";
+import type { World } from "../world/world.ts";
 
 /** The wall time at which a run begins. */
 export const EPOCH_MS: number = Date.UTC(2026, 0, 1);

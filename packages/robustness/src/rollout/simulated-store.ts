@@ -15,8 +15,8 @@ import {
   type StoredList,
 } from "@sagong/apiserver/storage";
 import { sleep } from "@sagong/base";
-import type { World } from "../world/world.js";
-import type { SimulatedProcess } from "./simulated-process.js";
+import type { World } from "../world/world.ts";
+import type { SimulatedProcess } from "./simulated-process.ts";
 
 /** An object before and after a change; undefined if it did not exist or was deleted. */
 export interface StoreChange {

@@ -16,10 +16,10 @@ import {
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { delay, randomBelow } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import { ownerOf } from "./object-facts.js";
-import type { SimulatedProcess } from "./simulated-process.js";
-import type { UserAction, UserRequest } from "./workload.js";
-import { NAMESPACE } from "./workloads/pod-template.js";
+import { ownerOf } from "./object-facts.ts";
+import type { SimulatedProcess } from "./simulated-process.ts";
+import type { UserAction, UserRequest } from "./workload.ts";
+import { NAMESPACE } from "./workloads/pod-template.ts";
 
 /** Fields for which zero differs from a missing value. */
 const KEPT_FIELDS: ReadonlySet<string> = new Set([

@@ -2,9 +2,9 @@
 import type { KubeObject, Resource, Stored, WatchEvent } from "@sagong/api";
 import { randomBelow } from "@sagong/base";
 import type { WatchOptions } from "@sagong/client";
-import type { World } from "../world/world.js";
-import type { ApiServer } from "./api-servers.js";
-import type { SimulatedProcess } from "./simulated-process.js";
+import type { World } from "../world/world.ts";
+import type { ApiServer } from "./api-servers.ts";
+import type { SimulatedProcess } from "./simulated-process.ts";
 
 /** The kind of a program's request. `change` is an update or a patch, `scale` only changes the size. */
 export type Verb = "create" | "change" | "scale" | "delete" | "evict";

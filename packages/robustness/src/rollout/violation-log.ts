@@ -1,7 +1,7 @@
 /** Collects the violations of a run. */
-import type { Violation } from "../history/history.js";
-import type { World } from "../world/world.js";
-import type { RolloutGuarantee } from "./rollout-guarantees.js";
+import type { Violation } from "../history/history.ts";
+import type { World } from "../world/world.ts";
+import type { RolloutGuarantee } from "./rollout-guarantees.ts";
 
 /**
  * Maximum number of stored violations. The first few usually reveal every bug, and each one takes

@@ -9,11 +9,11 @@
 import type { KubeObject, Resource, Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Random } from "@sagong/base";
-import type { World } from "../world/world.js";
-import type { ClusterSize, FaultStep } from "./fault-plan.js";
-import type { StoreChange, SimulatedStore } from "./simulated-store.js";
-import type { RequestObserver, Verb } from "./simulated-watch.js";
-import type { ViolationLog } from "./violation-log.js";
+import type { World } from "../world/world.ts";
+import type { ClusterSize, FaultStep } from "./fault-plan.ts";
+import type { StoreChange, SimulatedStore } from "./simulated-store.ts";
+import type { RequestObserver, Verb } from "./simulated-watch.ts";
+import type { ViolationLog } from "./violation-log.ts";
 
 /** A user's request, as plain data: a plan can be printed, shortened and run again. */
 export type UserRequest =

@@ -4,12 +4,12 @@
  * leader had committed at the start, from the log or from a snapshot.
  */
 import type { RaftView } from "@sagong/raft";
-import type { Violation } from "../history/history.js";
-import type { Cluster } from "../member/cluster.js";
-import type { Machine } from "../member/machine.js";
-import type { Conditions } from "../traffic/conditions.js";
-import { transferMs, writeMs } from "./condition-delays.js";
-import type { MemberHealth } from "./member-health.js";
+import type { Violation } from "../history/history.ts";
+import type { Cluster } from "../member/cluster.ts";
+import type { Machine } from "../member/machine.ts";
+import type { Conditions } from "../traffic/conditions.ts";
+import { transferMs, writeMs } from "./condition-delays.ts";
+import type { MemberHealth } from "./member-health.ts";
 
 const LOOK_MS = 100;
 /** A transfer may take this many times its share of the link. */

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { formatSchedule, readSchedule } from "../faults/read-schedule.js";
-import { readSimulateFlags } from "./command-line.js";
-import { type ProgramIo, runSimulate } from "./run-simulate.js";
+import { formatSchedule, readSchedule } from "../faults/read-schedule.ts";
+import { readSimulateFlags } from "./command-line.ts";
+import { type ProgramIo, runSimulate } from "./run-simulate.ts";
 import { VirtualClock } from "@sagong/base";
 
 describe("readSimulateFlags()", () => {

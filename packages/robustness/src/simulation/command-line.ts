@@ -1,6 +1,6 @@
 /** The flags of `npm run simulate`: parsing, validation and help. */
 import { parseArgs } from "node:util";
-import type { RunConditions } from "./simulation.js";
+import type { RunConditions } from "./simulation.ts";
 
 export const HELP = `npm run simulate -- [flags]
 

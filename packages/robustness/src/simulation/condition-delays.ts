@@ -1,7 +1,7 @@
 /** The times that a run's conditions make unavoidable. Checks add them to their own limits. */
-import { bytesPerMs, slowStartRoundTrips } from "../network/uplink.js";
-import type { Conditions } from "../traffic/conditions.js";
-import { dataSetSizes } from "../traffic/data-set-client.js";
+import { bytesPerMs, slowStartRoundTrips } from "../network/uplink.ts";
+import type { Conditions } from "../traffic/conditions.ts";
+import { dataSetSizes } from "../traffic/data-set-client.ts";
 
 /** A write at a follower needs two round trips and a sync, and may wait for an earlier write. */
 const WRITE_ROUND_TRIPS = 4;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { countNoticedFaults } from "./count-noticed-faults.js";
+import { countNoticedFaults } from "./count-noticed-faults.ts";
 
 const fault = (atMs: number, durationMs: number) => ({
   fault: "any",

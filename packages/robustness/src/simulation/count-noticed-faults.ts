@@ -1,6 +1,6 @@
 /** Counts the faults that clients noticed. A fault reveals little if no requests are running. */
-import type { ScheduledFault } from "../faults/fault.js";
-import type { Operation } from "../history/history.js";
+import type { ScheduledFault } from "../faults/fault.ts";
+import type { Operation } from "../history/history.ts";
 
 /**
  * A short fault's effects are visible for at least this long, which is the duration of an election.

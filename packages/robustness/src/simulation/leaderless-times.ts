@@ -2,10 +2,10 @@
  * Additional input for the checkers: the periods in which leases cannot be expected to end, and the
  * final content of the members.
  */
-import type { CheckContext, FinalState } from "../check/check-context.js";
-import { leaseBounds, type LeaseBounds } from "../check/lease-bounds.js";
-import { callStore } from "../history/call-store.js";
-import type { SimulatedMember } from "../member/simulated-member.js";
+import type { CheckContext, FinalState } from "../check/check-context.ts";
+import { leaseBounds, type LeaseBounds } from "../check/lease-bounds.ts";
+import { callStore } from "../history/call-store.ts";
+import type { SimulatedMember } from "../member/simulated-member.ts";
 
 /**
  * Fraction by which a fault may speed up a member's clock: 2 %, plus a margin for the start of the

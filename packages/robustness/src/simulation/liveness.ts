@@ -9,10 +9,10 @@
  * Not verified: members that refuse data that a fault has damaged, because they must refuse it.
  */
 import { errorText } from "@sagong/base";
-import type { Outcome, Violation } from "../history/history.js";
-import type { HistoryRecorder } from "../history/recording.js";
-import type { Cluster } from "../member/cluster.js";
-import type { Machine } from "../member/machine.js";
+import type { Outcome, Violation } from "../history/history.ts";
+import type { HistoryRecorder } from "../history/recording.ts";
+import type { Cluster } from "../member/cluster.ts";
+import type { Machine } from "../member/machine.ts";
 
 /** Maximum time until all members know a leader. */
 const LEADER_MS = 40_000;

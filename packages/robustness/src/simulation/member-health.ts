@@ -5,8 +5,8 @@
  */
 import { STORE_DEFAULTS } from "@sagong/kv";
 import { majorityOf } from "@sagong/raft";
-import type { Cluster } from "../member/cluster.js";
-import type { Machine } from "../member/machine.js";
+import type { Cluster } from "../member/cluster.ts";
+import type { Machine } from "../member/machine.ts";
 
 export class MemberHealth {
   readonly #cluster: Cluster;

@@ -4,13 +4,13 @@
  * changed (world/process-gate.ts, G1), and are skipped.
  */
 import type { RaftView } from "@sagong/raft";
-import type { RaftInvariants } from "../check/raft-invariants.js";
-import { RebuiltStates } from "../check/rebuilt-states.js";
-import { RepeatedSnapshots } from "../check/repeated-snapshots.js";
-import type { Violation } from "../history/history.js";
-import type { Machine } from "../member/machine.js";
-import { SLICE_MS } from "../member/member-process.js";
-import type { Trace, TraceRole } from "../trace/trace.js";
+import type { RaftInvariants } from "../check/raft-invariants.ts";
+import { RebuiltStates } from "../check/rebuilt-states.ts";
+import { RepeatedSnapshots } from "../check/repeated-snapshots.ts";
+import type { Violation } from "../history/history.ts";
+import type { Machine } from "../member/machine.ts";
+import { SLICE_MS } from "../member/member-process.ts";
+import type { Trace, TraceRole } from "../trace/trace.ts";
 
 interface ObservedMember {
   readonly member: Machine;

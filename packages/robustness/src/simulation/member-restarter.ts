@@ -6,8 +6,8 @@
  * refusal is a violation, unless a fault has damaged the disk.
  */
 import { backoffMs, type BackoffPolicy } from "@sagong/base";
-import type { Machine } from "../member/machine.js";
-import type { SimulatedWorld } from "../world/simulated-world.js";
+import type { Machine } from "../member/machine.ts";
+import type { SimulatedWorld } from "../world/simulated-world.ts";
 
 const RESTART: BackoffPolicy = { firstMs: 1_000, maxMs: 5_000 };
 /** Number of consecutive refusals after which a member is no longer restarted. */

@@ -22,11 +22,11 @@
  * Drawn conditions add their own delays to the limit.
  */
 import { isEtcdError } from "@sagong/kv/client";
-import type { Outcome, Violation } from "../history/history.js";
-import type { HistoryRecorder } from "../history/recording.js";
-import type { Cluster } from "../member/cluster.js";
-import type { Machine } from "../member/machine.js";
-import type { MemberHealth } from "./member-health.js";
+import type { Outcome, Violation } from "../history/history.ts";
+import type { HistoryRecorder } from "../history/recording.ts";
+import type { Cluster } from "../member/cluster.ts";
+import type { Machine } from "../member/machine.ts";
+import type { MemberHealth } from "./member-health.ts";
 
 const ELECTION_TIMEOUTS = 3;
 /** Check interval. No fault is shorter than this. */

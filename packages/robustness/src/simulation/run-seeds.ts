@@ -1,7 +1,7 @@
 /** Runs many seeds on many processes. Each seed runs once, or twice to check that both runs are identical. */
 import { errorText } from "@sagong/base";
-import { SimulationWorker } from "./simulation-worker.js";
-import type { MeasuredResult, SimulateOptions } from "./simulation.js";
+import { SimulationWorker } from "./simulation-worker.ts";
+import type { MeasuredResult, SimulateOptions } from "./simulation.ts";
 
 export interface RunSeedsOptions {
   readonly workers: number;

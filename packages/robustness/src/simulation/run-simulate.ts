@@ -6,20 +6,20 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { type Clock, errorText } from "@sagong/base";
-import { chooseFaults, FAULTS } from "../faults/all-faults.js";
-import type { ScheduledFault } from "../faults/fault.js";
-import { faultTable } from "../faults/fault-table.js";
-import { formatSchedule, readSchedule } from "../faults/read-schedule.js";
-import { shrinkSchedule } from "../faults/shrink-schedule.js";
-import { renderHtml } from "../report/html.js";
-import type { RecordedRun } from "../report/recorded-run.js";
-import { renderSummary, summarize } from "../report/summary.js";
-import { renderTable } from "../report/table.js";
-import { describeConditions } from "../traffic/conditions.js";
-import { HELP, readSimulateFlags, type SimulateFlags } from "./command-line.js";
-import { runSeeds } from "./run-seeds.js";
-import type { MeasuredResult, SimulateOptions } from "./simulation.js";
-import { SimulationWorker } from "./simulation-worker.js";
+import { chooseFaults, FAULTS } from "../faults/all-faults.ts";
+import type { ScheduledFault } from "../faults/fault.ts";
+import { faultTable } from "../faults/fault-table.ts";
+import { formatSchedule, readSchedule } from "../faults/read-schedule.ts";
+import { shrinkSchedule } from "../faults/shrink-schedule.ts";
+import { renderHtml } from "../report/html.ts";
+import type { RecordedRun } from "../report/recorded-run.ts";
+import { renderSummary, summarize } from "../report/summary.ts";
+import { renderTable } from "../report/table.ts";
+import { describeConditions } from "../traffic/conditions.ts";
+import { HELP, readSimulateFlags, type SimulateFlags } from "./command-line.ts";
+import { runSeeds } from "./run-seeds.ts";
+import type { MeasuredResult, SimulateOptions } from "./simulation.ts";
+import { SimulationWorker } from "./simulation-worker.ts";
 
 export interface ProgramIo {
   readonly out: (text: string) => void;

@@ -5,11 +5,11 @@
  */
 import { errorText, type Random } from "@sagong/base";
 import { MaintenanceService } from "@sagong/kv/testing";
-import { callStore } from "../history/call-store.js";
-import type { KvRequest, KvResponse, PutOp, Violation } from "../history/history.js";
-import { Cluster } from "../member/cluster.js";
-import { oneOf, randomBetween, randomChance } from "../traffic/random-choices.js";
-import { SimulatedWorld } from "../world/simulated-world.js";
+import { callStore } from "../history/call-store.ts";
+import type { KvRequest, KvResponse, PutOp, Violation } from "../history/history.ts";
+import { Cluster } from "../member/cluster.ts";
+import { oneOf, randomBetween, randomChance } from "../traffic/random-choices.ts";
+import { SimulatedWorld } from "../world/simulated-world.ts";
 
 export type SpaceGuarantee =
   /** No member stops itself, and each start succeeds. */

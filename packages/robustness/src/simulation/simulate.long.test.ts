@@ -6,9 +6,9 @@
  */
 import { VirtualClock } from "@sagong/base";
 import { afterAll, describe, expect, it } from "vitest";
-import { FAULT_GROUPS } from "../faults/fault.js";
-import { simulate } from "./simulate.js";
-import { SimulationWorker } from "./simulation-worker.js";
+import { FAULT_GROUPS } from "../faults/fault.ts";
+import { simulate } from "./simulate.ts";
+import { SimulationWorker } from "./simulation-worker.ts";
 
 const SEEDS = Array.from({ length: 8 }, (_, i) => 1_000 + i);
 const SAFETY_MS = 20_000;

@@ -4,7 +4,7 @@ import { totalmem } from "node:os";
 import { fileURLToPath } from "node:url";
 import type { Clock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import type { MeasuredResult, SimulateOptions } from "./simulation.js";
+import type { MeasuredResult, SimulateOptions } from "./simulation.ts";
 
 /** The compiled program, even if this file is not compiled. */
 const PROGRAM = fileURLToPath(new URL("../../dist/simulation/worker-main.js", import.meta.url));

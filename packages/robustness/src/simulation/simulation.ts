@@ -1,10 +1,10 @@
 /** The options and the result of a simulation. */
-import type { ScheduledFault } from "../faults/fault.js";
-import type { History, Violation } from "../history/history.js";
-import type { MemberFlags } from "../member/simulated-member.js";
-import type { TraceEvent } from "../trace/trace.js";
-import type { Conditions } from "../traffic/conditions.js";
-import type { TrafficProfile } from "../traffic/traffic-profile.js";
+import type { ScheduledFault } from "../faults/fault.ts";
+import type { History, Violation } from "../history/history.ts";
+import type { MemberFlags } from "../member/simulated-member.ts";
+import type { TraceEvent } from "../trace/trace.ts";
+import type { Conditions } from "../traffic/conditions.ts";
+import type { TrafficProfile } from "../traffic/traffic-profile.ts";
 
 export interface SimulateOptions {
   /** The seed, a safe integer that determines the whole run. */

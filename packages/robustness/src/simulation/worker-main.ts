@@ -2,8 +2,8 @@
  * The entry point of a `SimulationWorker` process, which runs simulations for its parent, one at a
  * time. No other file imports it. A mutant's loader hook may run first.
  */
-import type { MeasuredResult, SimulateOptions } from "./simulation.js";
-import { simulate } from "./simulate.js";
+import type { MeasuredResult, SimulateOptions } from "./simulation.ts";
+import { simulate } from "./simulate.ts";
 
 /** Number of stack frames in errors, for runs whose events are kept. */
 const STACK_FRAMES = 10;

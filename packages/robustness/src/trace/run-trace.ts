@@ -5,8 +5,8 @@
  * and order of every event, and the network adds the bytes of every message.
  */
 import { hashText } from "@sagong/base";
-import type { Digest } from "./digest.js";
-import type { Trace, TraceEvent } from "./trace.js";
+import type { Digest } from "./digest.ts";
+import type { Trace, TraceEvent } from "./trace.ts";
 
 type NewEvent = Parameters<Trace["add"]>[0];
 

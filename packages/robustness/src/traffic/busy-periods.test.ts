@@ -1,7 +1,7 @@
 import { seededRandom } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { planBusyPeriods, BusyPeriods } from "./busy-periods.js";
+import { planBusyPeriods, BusyPeriods } from "./busy-periods.ts";
 
 function lengthOf({ times }: BusyPeriods): number {
   return times.reduce((total, { fromMs, toMs }) => total + toMs - fromMs, 0);

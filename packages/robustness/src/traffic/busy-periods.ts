@@ -7,7 +7,7 @@
  * The periods are planned before the run, so that faults can be planned to match.
  */
 import { type Random, randomFraction } from "@sagong/base";
-import { randomBetween } from "./random-choices.js";
+import { randomBetween } from "./random-choices.ts";
 
 /** A period in true time. `toMs` is not included. */
 export interface BusyTime {

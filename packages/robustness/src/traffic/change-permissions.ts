@@ -19,11 +19,11 @@ import {
   PermissionType,
 } from "@sagong/kv/testing";
 import { type MethodDescriptor, RpcError } from "@sagong/rpc";
-import type { KvRequest } from "../history/history.js";
-import { GUEST, ROOT } from "../network/client-certificate.js";
-import { randomBetween, randomChance, oneOf } from "./random-choices.js";
-import { TrafficClient } from "./traffic-client.js";
-import type { TrafficRun } from "./traffic-run.js";
+import type { KvRequest } from "../history/history.ts";
+import { GUEST, ROOT } from "../network/client-certificate.ts";
+import { randomBetween, randomChance, oneOf } from "./random-choices.ts";
+import { TrafficClient } from "./traffic-client.ts";
+import type { TrafficRun } from "./traffic-run.ts";
 
 const methods = AuthService.methods;
 const GUESTS = 3;

@@ -4,11 +4,11 @@
  * checkers use the observer's events as the full history. Also sends compactions that must be
  * refused: a repeated revision and a future revision.
  */
-import type { Outcome } from "../history/history.js";
-import { randomBetween, randomChance, pickWeighted } from "./random-choices.js";
-import { kvKey } from "./kv-request.js";
-import { TrafficClient } from "./traffic-client.js";
-import type { TrafficRun } from "./traffic-run.js";
+import type { Outcome } from "../history/history.ts";
+import { randomBetween, randomChance, pickWeighted } from "./random-choices.ts";
+import { kvKey } from "./kv-request.ts";
+import { TrafficClient } from "./traffic-client.ts";
+import type { TrafficRun } from "./traffic-run.ts";
 
 /**
  * Pause between compactions while no client writes. There is little to compact then, but compaction

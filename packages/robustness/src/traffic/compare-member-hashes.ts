@@ -6,11 +6,11 @@
  */
 import { HashKVRequest, MaintenanceService, StatusRequest } from "@sagong/kv/testing";
 import { type Channel, RpcError } from "@sagong/rpc";
-import type { MemberHash } from "../check/compare-members.js";
-import { compactTwice } from "./compaction-client.js";
-import { randomBetween, randomChance } from "./random-choices.js";
-import { TrafficClient } from "./traffic-client.js";
-import type { TrafficRun } from "./traffic-run.js";
+import type { MemberHash } from "../check/compare-members.ts";
+import { compactTwice } from "./compaction-client.ts";
+import { randomBetween, randomChance } from "./random-choices.ts";
+import { TrafficClient } from "./traffic-client.ts";
+import type { TrafficRun } from "./traffic-run.ts";
 
 const AUDIT_MS = 2_500;
 /** Hashes of a data set would otherwise take most of a run's CPU time. */

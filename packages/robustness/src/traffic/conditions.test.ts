@@ -1,6 +1,6 @@
 import { seededRandom } from "@sagong/base";
 import { expect, it } from "vitest";
-import { describeConditions, drawConditions } from "./conditions.js";
+import { describeConditions, drawConditions } from "./conditions.ts";
 
 it("drawConditions() reaches the hardest value of each condition within 50 seeds", () => {
   const drawn = Array.from({ length: 50 }, (_, seed) => drawConditions(seededRandom(seed)));

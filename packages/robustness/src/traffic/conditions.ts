@@ -3,7 +3,7 @@
  * the whole run, and the store must work in all of them. Simulations and chaos runs share them.
  */
 import type { Random } from "@sagong/base";
-import { oneOf, randomChance } from "./random-choices.js";
+import { oneOf, randomChance } from "./random-choices.ts";
 
 export interface Conditions {
   /** The round trip between two members. Clients are close to their member. */

@@ -6,11 +6,11 @@
  */
 import { encodeUtf8 } from "@sagong/base";
 import { WatchCreateRequest } from "@sagong/kv/testing";
-import type { KvRequest, PutOp } from "../history/history.js";
-import type { Conditions, WatcherKind } from "./conditions.js";
-import { oneOf, randomBetween, randomChance, shuffle } from "./random-choices.js";
-import { TrafficClient } from "./traffic-client.js";
-import type { TrafficRun } from "./traffic-run.js";
+import type { KvRequest, PutOp } from "../history/history.ts";
+import type { Conditions, WatcherKind } from "./conditions.ts";
+import { oneOf, randomBetween, randomChance, shuffle } from "./random-choices.ts";
+import { TrafficClient } from "./traffic-client.ts";
+import type { TrafficRun } from "./traffic-run.ts";
 
 const ALL = { key: "d/", rangeEnd: "d0" } as const;
 /** The data set has about this size, unless that needs too few or too many keys. */

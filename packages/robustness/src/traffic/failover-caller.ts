@@ -4,7 +4,7 @@
  * the history contains the same value twice.
  */
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
-import { ANY_MEMBER, type KvRequest, type KvResponse, type Outcome } from "../history/history.js";
+import { ANY_MEMBER, type KvRequest, type KvResponse, type Outcome } from "../history/history.ts";
 import {
   compactAnswer,
   deleteAnswer,
@@ -16,8 +16,8 @@ import {
   toRange,
   toTxn,
   txnAnswer,
-} from "../history/convert-operations.js";
-import type { TrafficClient } from "./traffic-client.js";
+} from "../history/convert-operations.ts";
+import type { TrafficClient } from "./traffic-client.ts";
 
 export class FailoverCaller {
   readonly #owner: TrafficClient;

@@ -2,12 +2,12 @@
  * A key-value client. Sends requests one at a time, with pauses. Uses either a single channel or
  * the store's own client.
  */
-import type { KvPair, KvRequest, KvResponse, Outcome } from "../history/history.js";
-import { FailoverCaller } from "./failover-caller.js";
-import { nextKvRequest } from "./kv-request.js";
-import type { TrafficProfile } from "./traffic-profile.js";
-import { TrafficClient } from "./traffic-client.js";
-import type { TrafficRun } from "./traffic-run.js";
+import type { KvPair, KvRequest, KvResponse, Outcome } from "../history/history.ts";
+import { FailoverCaller } from "./failover-caller.ts";
+import { nextKvRequest } from "./kv-request.ts";
+import type { TrafficProfile } from "./traffic-profile.ts";
+import { TrafficClient } from "./traffic-client.ts";
+import type { TrafficRun } from "./traffic-run.ts";
 
 export interface KvClientOptions {
   readonly name: string;

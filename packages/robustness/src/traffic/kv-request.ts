@@ -1,10 +1,10 @@
 /**
  * Selects a key-value client's next request. Pure, except for random numbers and the value counter.
  */
-import type { KvRequest, RangeOp, TxnCompare, TxnOp, TxnStep } from "../history/history.js";
-import { randomBetween, randomChance, oneOf, shuffle, pickWeighted } from "./random-choices.js";
-import type { KvAction, TrafficProfile } from "./traffic-profile.js";
-import type { TrafficClient } from "./traffic-client.js";
+import type { KvRequest, RangeOp, TxnCompare, TxnOp, TxnStep } from "../history/history.ts";
+import { randomBetween, randomChance, oneOf, shuffle, pickWeighted } from "./random-choices.ts";
+import type { KvAction, TrafficProfile } from "./traffic-profile.ts";
+import type { TrafficClient } from "./traffic-client.ts";
 
 /** The prefix of these clients' keys. Nobody else uses it. */
 export const KV_PREFIX = "k";

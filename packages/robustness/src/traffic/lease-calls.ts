@@ -12,10 +12,10 @@ import {
 } from "@sagong/kv/testing";
 import { RpcError } from "@sagong/rpc";
 import { randomId } from "@sagong/base";
-import type { RecordedLease } from "../history/recording.js";
-import { randomChance, pickWeighted } from "./random-choices.js";
-import { TrafficClient } from "./traffic-client.js";
-import type { TrafficRun } from "./traffic-run.js";
+import type { RecordedLease } from "../history/recording.ts";
+import { randomChance, pickWeighted } from "./random-choices.ts";
+import { TrafficClient } from "./traffic-client.ts";
+import type { TrafficRun } from "./traffic-run.ts";
 
 const { leaseGrant, leaseKeepAlive, leaseLeases, leaseRevoke, leaseTimeToLive } =
   LeaseService.methods;

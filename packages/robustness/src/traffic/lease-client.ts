@@ -2,11 +2,11 @@
  * Owners of leases. They attach keys, renew their lease for a while, and then let it expire, revoke
  * it, renew it too late, or disappear. Watches and reads show what happens to the keys.
  */
-import { randomBetween, randomChance, pickWeighted } from "./random-choices.js";
-import { OwnedLease } from "./lease-calls.js";
-import type { TrafficProfile } from "./traffic-profile.js";
-import { TrafficClient } from "./traffic-client.js";
-import type { TrafficRun } from "./traffic-run.js";
+import { randomBetween, randomChance, pickWeighted } from "./random-choices.ts";
+import { OwnedLease } from "./lease-calls.ts";
+import type { TrafficProfile } from "./traffic-profile.ts";
+import { TrafficClient } from "./traffic-client.ts";
+import type { TrafficRun } from "./traffic-run.ts";
 
 /** The prefix of the keys with leases. Nobody else uses it. */
 const LEASE_PREFIX = "lease/";

@@ -5,11 +5,11 @@
  * that compares the lock's create revision. It releases the lock by deleting the key, revoking the
  * lease, or dying.
  */
-import type { KvResponse } from "../history/history.js";
-import { randomBetween, oneOf, pickWeighted } from "./random-choices.js";
-import { OwnedLease } from "./lease-calls.js";
-import { TrafficClient } from "./traffic-client.js";
-import type { TrafficRun } from "./traffic-run.js";
+import type { KvResponse } from "../history/history.ts";
+import { randomBetween, oneOf, pickWeighted } from "./random-choices.ts";
+import { OwnedLease } from "./lease-calls.ts";
+import { TrafficClient } from "./traffic-client.ts";
+import type { TrafficRun } from "./traffic-run.ts";
 
 /** The prefix of the locks' keys. Nobody else uses it. The protected keys begin with `locked/`. */
 const LOCK_PREFIX = "lock/";

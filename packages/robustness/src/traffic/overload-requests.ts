@@ -1,11 +1,11 @@
 /** Generates the client load for faults in the "service" group: many, large or slow requests. */
 import { encodeUtf8 } from "@sagong/base";
 import { WatchCreateRequest } from "@sagong/kv/testing";
-import { randomBetween, randomChance } from "./random-choices.js";
-import { KV_PREFIX, KV_PREFIX_END, kvKey } from "./kv-request.js";
-import { TrafficClient } from "./traffic-client.js";
-import type { TrafficRun } from "./traffic-run.js";
-import { WatchStream } from "./watch-stream.js";
+import { randomBetween, randomChance } from "./random-choices.ts";
+import { KV_PREFIX, KV_PREFIX_END, kvKey } from "./kv-request.ts";
+import { TrafficClient } from "./traffic-client.ts";
+import type { TrafficRun } from "./traffic-run.ts";
+import { WatchStream } from "./watch-stream.ts";
 
 /** Number of watches per stream. etcd's own clients share a connection in the same way. */
 const WATCHES_PER_STREAM = 250;

@@ -1,6 +1,6 @@
 import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { randomPauseMs, randomBetween, shuffle, pickWeighted } from "./random-choices.js";
+import { randomPauseMs, randomBetween, shuffle, pickWeighted } from "./random-choices.ts";
 
 const DRAWS = 20_000;
 

@@ -1,8 +1,8 @@
 /** Creates traffic for a simulated cluster, with the world's time and random numbers and the network's channels. */
 import { assertDefined } from "@sagong/base";
-import type { SimulatedMember } from "../member/simulated-member.js";
-import type { SimulatedWorld } from "../world/simulated-world.js";
-import { Traffic, type TrafficOptions } from "./traffic.js";
+import type { SimulatedMember } from "../member/simulated-member.ts";
+import type { SimulatedWorld } from "../world/simulated-world.ts";
+import { Traffic, type TrafficOptions } from "./traffic.ts";
 
 export interface TrafficEnvironment {
   readonly world: SimulatedWorld;

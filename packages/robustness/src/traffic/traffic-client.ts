@@ -4,10 +4,10 @@
  */
 import type { Random } from "@sagong/base";
 import type { Channel } from "@sagong/rpc";
-import type { KvRequest, Outcome } from "../history/history.js";
-import type { CallOrigin } from "../history/recording.js";
-import { randomPauseMs, randomChance, oneOf } from "./random-choices.js";
-import type { TrafficRun } from "./traffic-run.js";
+import type { KvRequest, Outcome } from "../history/history.ts";
+import type { CallOrigin } from "../history/recording.ts";
+import { randomPauseMs, randomChance, oneOf } from "./random-choices.ts";
+import type { TrafficRun } from "./traffic-run.ts";
 
 /** Longer than a member's own timeout (5 s and two election timeouts), so that the member can report the reason. */
 const PATIENT_TIMEOUT_MS = 9_000;

@@ -4,7 +4,7 @@
  * find more than runs with all of them).
  */
 import type { Random } from "@sagong/base";
-import { randomBetween, randomChance, oneOf } from "./random-choices.js";
+import { randomBetween, randomChance, oneOf } from "./random-choices.ts";
 
 /** The relative frequency of each kind of request from a key-value client. */
 export type KvWeights = Readonly<Record<KvAction, number>>;

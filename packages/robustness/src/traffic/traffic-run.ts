@@ -6,10 +6,10 @@
 import type { Clock, Random } from "@sagong/base";
 import type { WatchCreateRequest } from "@sagong/kv/testing";
 import type { Channel } from "@sagong/rpc";
-import type { KvRequest, KvResponse, Violation } from "../history/history.js";
-import type { HistoryRecorder } from "../history/recording.js";
-import type { BusyPeriods } from "./busy-periods.js";
-import type { WatchStream } from "./watch-stream.js";
+import type { KvRequest, KvResponse, Violation } from "../history/history.ts";
+import type { HistoryRecorder } from "../history/recording.ts";
+import type { BusyPeriods } from "./busy-periods.ts";
+import type { WatchStream } from "./watch-stream.ts";
 
 export interface TrafficDependencies {
   /** The observer's clock. The history contains its monotonic time. */

@@ -1,10 +1,10 @@
 /** Runs clients on a simulated cluster without faults. No result may be missing or wrong. */
 import { describe, expect, it } from "vitest";
-import { checkHistory } from "../check/check-history.js";
-import { Cluster } from "../member/cluster.js";
-import { SimulatedWorld } from "../world/simulated-world.js";
-import { TRAFFIC_PROFILES, type TrafficProfile } from "./traffic-profile.js";
-import { createTraffic } from "./simulated-traffic.js";
+import { checkHistory } from "../check/check-history.ts";
+import { Cluster } from "../member/cluster.ts";
+import { SimulatedWorld } from "../world/simulated-world.ts";
+import { TRAFFIC_PROFILES, type TrafficProfile } from "./traffic-profile.ts";
+import { createTraffic } from "./simulated-traffic.ts";
 
 const SAFETY_MS = 5_000;
 const FINISH_MS = 20_000;

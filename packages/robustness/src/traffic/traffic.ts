@@ -8,31 +8,31 @@
  * (check/).
  */
 import { TaskGroup } from "@sagong/base";
-import type { History, Violation } from "../history/history.js";
-import { HistoryRecorder } from "../history/recording.js";
-import type { MemberHash } from "../check/compare-members.js";
-import { compareMemberHashes } from "./compare-member-hashes.js";
-import { compactOnce, runCompactionClient } from "./compaction-client.js";
-import type { Conditions } from "./conditions.js";
-import { dataSetWatch, runDataSetClient } from "./data-set-client.js";
-import { runKvClient } from "./kv-client.js";
-import { runLeaseClient } from "./lease-client.js";
-import { runLockClient } from "./lock-client.js";
-import { watchAllEvents } from "./watch-all-events.js";
-import { chooseProfile, type TrafficProfile } from "./traffic-profile.js";
-import { awaitNoLeases } from "./lease-calls.js";
-import type { BusyPeriods } from "./busy-periods.js";
-import { changePermissions } from "./change-permissions.js";
+import type { History, Violation } from "../history/history.ts";
+import { HistoryRecorder } from "../history/recording.ts";
+import type { MemberHash } from "../check/compare-members.ts";
+import { compareMemberHashes } from "./compare-member-hashes.ts";
+import { compactOnce, runCompactionClient } from "./compaction-client.ts";
+import type { Conditions } from "./conditions.ts";
+import { dataSetWatch, runDataSetClient } from "./data-set-client.ts";
+import { runKvClient } from "./kv-client.ts";
+import { runLeaseClient } from "./lease-client.ts";
+import { runLockClient } from "./lock-client.ts";
+import { watchAllEvents } from "./watch-all-events.ts";
+import { chooseProfile, type TrafficProfile } from "./traffic-profile.ts";
+import { awaitNoLeases } from "./lease-calls.ts";
+import type { BusyPeriods } from "./busy-periods.ts";
+import { changePermissions } from "./change-permissions.ts";
 import {
   sendBurst,
   sendLargeRequests,
   openManyWatches,
   sendPacedWrites,
-} from "./overload-requests.js";
-import { TrafficClient } from "./traffic-client.js";
-import { TrafficRun, type TrafficDependencies } from "./traffic-run.js";
-import { runUnusualClient } from "./unusual-client.js";
-import { runWatchClient } from "./watch-client.js";
+} from "./overload-requests.ts";
+import { TrafficClient } from "./traffic-client.ts";
+import { TrafficRun, type TrafficDependencies } from "./traffic-run.ts";
+import { runUnusualClient } from "./unusual-client.ts";
+import { runWatchClient } from "./watch-client.ts";
 
 export interface TrafficOptions {
   /** Default: a random profile. */

@@ -1,10 +1,10 @@
 /** A client of unusual requests (unusual-request.ts). Its leases expire or are revoked. */
-import { OwnedLease } from "./lease-calls.js";
-import { randomBetween, randomChance } from "./random-choices.js";
-import type { TrafficProfile } from "./traffic-profile.js";
-import { TrafficClient } from "./traffic-client.js";
-import type { TrafficRun } from "./traffic-run.js";
-import { nextUnusualRequest, unusualKeys } from "./unusual-request.js";
+import { OwnedLease } from "./lease-calls.ts";
+import { randomBetween, randomChance } from "./random-choices.ts";
+import type { TrafficProfile } from "./traffic-profile.ts";
+import { TrafficClient } from "./traffic-client.ts";
+import type { TrafficRun } from "./traffic-run.ts";
+import { nextUnusualRequest, unusualKeys } from "./unusual-request.ts";
 
 const TTL_SECONDS: readonly [number, number] = [2, 6];
 /** Number of requests with one lease. */

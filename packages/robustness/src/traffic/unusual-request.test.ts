@@ -1,9 +1,9 @@
 import { seededRandom } from "@sagong/base";
 import { expect, it } from "vitest";
-import { evaluate } from "../check/model/evaluate.js";
-import { keyOf, VersionedStore } from "../check/model/versioned-store.js";
-import { stepsOf } from "../check/request-effects.js";
-import { nextUnusualRequest, TO_THE_END, unusualKeys } from "./unusual-request.js";
+import { evaluate } from "../check/model/evaluate.ts";
+import { keyOf, VersionedStore } from "../check/model/versioned-store.ts";
+import { stepsOf } from "../check/request-effects.ts";
+import { nextUnusualRequest, TO_THE_END, unusualKeys } from "./unusual-request.ts";
 
 it("nextUnusualRequest() makes every unusual kind of request within 300 requests", () => {
   const keys = unusualKeys(17_000);

@@ -6,8 +6,8 @@
  * store refuses some of its transactions, and those must have no effect.
  */
 import type { Random } from "@sagong/base";
-import type { PutOp, TxnCompare, TxnOp, TxnStep } from "../history/history.js";
-import { randomBetween, randomChance, oneOf, shuffle, pickWeighted } from "./random-choices.js";
+import type { PutOp, TxnCompare, TxnOp, TxnStep } from "../history/history.ts";
+import { randomBetween, randomChance, oneOf, shuffle, pickWeighted } from "./random-choices.ts";
 
 /** The key prefix for these requests. It sorts last, so open ranges contain no other keys. */
 export const UNUSUAL_PREFIX = "z";

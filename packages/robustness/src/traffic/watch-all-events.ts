@@ -7,9 +7,9 @@
 import { encodeUtf8 } from "@sagong/base";
 import type { WatchResponse } from "@sagong/kv/client";
 import { WatchCreateRequest } from "@sagong/kv/testing";
-import { TrafficClient } from "./traffic-client.js";
-import type { TrafficRun } from "./traffic-run.js";
-import { WatchStream } from "./watch-stream.js";
+import { TrafficClient } from "./traffic-client.ts";
+import type { TrafficRun } from "./traffic-run.ts";
+import { WatchStream } from "./watch-stream.ts";
 
 const FIRST_REVISION = 1;
 const RETRY_MS = 100;

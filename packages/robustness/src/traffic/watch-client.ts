@@ -5,12 +5,12 @@
  */
 import { encodeUtf8 } from "@sagong/base";
 import { FilterType, WatchCreateRequest } from "@sagong/kv/testing";
-import { randomBetween, randomChance, oneOf, pickWeighted } from "./random-choices.js";
-import { KV_PREFIX, KV_PREFIX_END, kvKey } from "./kv-request.js";
-import { TrafficClient } from "./traffic-client.js";
-import type { TrafficRun } from "./traffic-run.js";
-import { TO_THE_END, UNUSUAL_PREFIX } from "./unusual-request.js";
-import { type OpenWatch, WatchStream } from "./watch-stream.js";
+import { randomBetween, randomChance, oneOf, pickWeighted } from "./random-choices.ts";
+import { KV_PREFIX, KV_PREFIX_END, kvKey } from "./kv-request.ts";
+import { TrafficClient } from "./traffic-client.ts";
+import type { TrafficRun } from "./traffic-run.ts";
+import { TO_THE_END, UNUSUAL_PREFIX } from "./unusual-request.ts";
+import { type OpenWatch, WatchStream } from "./watch-stream.ts";
 
 export interface WatchClientOptions {
   readonly name: string;

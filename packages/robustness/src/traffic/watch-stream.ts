@@ -11,9 +11,9 @@
 import type { WatchCreateRequest, WatchRequest, WatchResponse } from "@sagong/kv/client";
 import { WatchService } from "@sagong/kv/testing";
 import { type DuplexCall, RpcError } from "@sagong/rpc";
-import type { RecordedWatch } from "../history/recording.js";
-import { randomChance } from "./random-choices.js";
-import type { TrafficClient } from "./traffic-client.js";
+import type { RecordedWatch } from "../history/recording.ts";
+import { randomChance } from "./random-choices.ts";
+import type { TrafficClient } from "./traffic-client.ts";
 
 export interface WatchStreamOptions {
   readonly client: TrafficClient;

@@ -8,7 +8,7 @@
  * G3 the work and the blocking reads of an event cost time, during which later events wait.
  */
 import { assert, type Timer } from "@sagong/base";
-import type { World } from "./world.js";
+import type { World } from "./world.ts";
 
 export class ProcessGate {
   readonly #world: World;

@@ -1,6 +1,6 @@
 import { randomBelow } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { SimulatedWorld } from "./simulated-world.js";
+import { SimulatedWorld } from "./simulated-world.ts";
 
 describe("SimulatedWorld", () => {
   it("runs events in time order, and simultaneous events in the order of scheduling", async () => {

@@ -12,10 +12,10 @@
  * time, and the run would no longer follow from its seed.
  */
 import { assert, type Clock, hashText, type Random, seededRandom, type Timer } from "@sagong/base";
-import { Digest } from "../trace/digest.js";
-import { RunTrace } from "../trace/run-trace.js";
-import { EventQueue } from "./event-queue.js";
-import type { World } from "./world.js";
+import { Digest } from "../trace/digest.ts";
+import { RunTrace } from "../trace/run-trace.ts";
+import { EventQueue } from "./event-queue.ts";
+import type { World } from "./world.ts";
 
 /** Events per turn of Node's loop. Larger batches are not faster. */
 const BATCH = 64;

@@ -7,7 +7,7 @@
  * W2 each stream of random numbers has a name. Using one stream does not affect the others.
  */
 import type { Random, Timer } from "@sagong/base";
-import type { Trace } from "../trace/trace.js";
+import type { Trace } from "../trace/trace.ts";
 
 export interface World {
   /** True simulated time since the run began. Members see it through their own clocks. */

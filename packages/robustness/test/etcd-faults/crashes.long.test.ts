@@ -1,6 +1,6 @@
 /** Regression tests for etcd bugs that occurred when a member crashed or received a snapshot. */
 import { describe, expect, it } from "vitest";
-import { Scenario } from "./scenario.js";
+import { Scenario } from "./scenario.ts";
 
 /**
  * Delays between the start of some work and the crash. The database batches its writes for 50 ms.

@@ -10,8 +10,8 @@ import {
 import { KvService, UserAddOptions } from "@sagong/kv/testing";
 import type { MethodDescriptor } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import { GUEST, ROOT } from "../../src/network/client-certificate.js";
-import { Scenario } from "./scenario.js";
+import { GUEST, ROOT } from "../../src/network/client-certificate.ts";
+import { Scenario } from "./scenario.ts";
 
 const key = encodeUtf8("key");
 

@@ -7,10 +7,10 @@ import { deepStrictEqual } from "node:assert";
 import { decodeUtf8, delay, encodeUtf8 } from "@sagong/base";
 import { createEtcdClient, DefragmentRequest, type EtcdClient } from "@sagong/kv/client";
 import { MaintenanceService } from "@sagong/kv/testing";
-import { Cluster } from "../../src/member/cluster.js";
-import type { Machine } from "../../src/member/machine.js";
-import type { Loss, MemberFlags } from "../../src/member/simulated-member.js";
-import { SimulatedWorld } from "../../src/world/simulated-world.js";
+import { Cluster } from "../../src/member/cluster.ts";
+import type { Machine } from "../../src/member/machine.ts";
+import type { Loss, MemberFlags } from "../../src/member/simulated-member.ts";
+import { SimulatedWorld } from "../../src/world/simulated-world.ts";
 
 /** Timeout for each step, in virtual time. */
 const STEP_LIMIT_MS = 60_000;

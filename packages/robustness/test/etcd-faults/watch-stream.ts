@@ -3,7 +3,7 @@ import { encodeUtf8, prefixEnd } from "@sagong/base";
 import { EventType, WatchCreateRequest, type WatchResponse } from "@sagong/kv/client";
 import { WatchProgressRequest, type WatchRequest, WatchService } from "@sagong/kv/testing";
 import type { DuplexCall } from "@sagong/rpc";
-import type { Machine } from "../../src/member/machine.js";
+import type { Machine } from "../../src/member/machine.ts";
 
 export class WatchStream {
   readonly responses: WatchResponse[] = [];

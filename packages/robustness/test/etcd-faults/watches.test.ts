@@ -2,8 +2,8 @@
 import { encodeUtf8 } from "@sagong/base";
 import { PutRequest } from "@sagong/kv/client";
 import { describe, expect, it } from "vitest";
-import { Scenario } from "./scenario.js";
-import { isProgress, putEvents, WatchStream } from "./watch-stream.js";
+import { Scenario } from "./scenario.ts";
+import { isProgress, putEvents, WatchStream } from "./watch-stream.ts";
 
 /** Long enough for a member to send everything that it has. */
 const QUIET_MS = 1_000;

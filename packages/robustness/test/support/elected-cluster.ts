@@ -1,7 +1,7 @@
 /** A simulated cluster of three members that has elected a leader, for scenarios. */
-import { Cluster, type ClusterOptions } from "../../src/member/cluster.js";
-import type { Machine } from "../../src/member/machine.js";
-import { SimulatedWorld } from "../../src/world/simulated-world.js";
+import { Cluster, type ClusterOptions } from "../../src/member/cluster.ts";
+import type { Machine } from "../../src/member/machine.ts";
+import { SimulatedWorld } from "../../src/world/simulated-world.ts";
 
 /** Maximum duration of a step, in simulated time. */
 export const LIMIT_MS = 30_000;

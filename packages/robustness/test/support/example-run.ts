@@ -1,7 +1,7 @@
 /** An example run of three members for reports: an election, a cut, a crash and a stale read. */
-import type { History, Operation } from "../../src/history/history.js";
-import type { RecordedRun } from "../../src/report/recorded-run.js";
-import type { TraceEvent, TraceRole } from "../../src/trace/trace.js";
+import type { History, Operation } from "../../src/history/history.ts";
+import type { RecordedRun } from "../../src/report/recorded-run.ts";
+import type { TraceEvent, TraceRole } from "../../src/trace/trace.ts";
 
 const MEMBERS = ["m1", "m2", "m3"];
 const DURATION_MS = 20_000;

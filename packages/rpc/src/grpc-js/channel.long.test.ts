@@ -1,3 +1,3 @@
-import { transportSuite } from "../testing/transport-suite.js";
+import { transportSuite } from "../testing/transport-suite.ts";
 
 transportSuite("grpc-js");

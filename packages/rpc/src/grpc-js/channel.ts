@@ -12,7 +12,7 @@ import type {
 } from "@grpc/grpc-js";
 import type { Clock } from "@sagong/base";
 import { backgroundClock } from "@sagong/base/real";
-import type { CallOptions, Channel, DuplexCall } from "../channel.js";
+import type { CallOptions, Channel, DuplexCall } from "../channel.ts";
 import {
   type ChannelOptions,
   type Endpoint,
@@ -20,17 +20,17 @@ import {
   parseEndpoint,
   RECONNECT_MAX_MS,
   RECONNECT_MIN_MS,
-} from "../channel-options.js";
-import { verifyServerIdentity, secureContextOf } from "../http2/client/connect-socket.js";
-import { Interruption } from "../interruption.js";
-import { type EncodedMessage, encodeMessage } from "../message/encoded-message.js";
-import type { MessageType } from "../message/message-type.js";
-import type { MethodDescriptor } from "../message/method.js";
-import { refusedCall } from "../refused-call.js";
-import { channelClosedError, RpcError, StatusCode } from "../status.js";
-import { ConnectingClient } from "./connecting-client.js";
-import { grpcJs } from "./library.js";
-import { toGrpcMetadata, toRpcError } from "./status-mapping.js";
+} from "../channel-options.ts";
+import { verifyServerIdentity, secureContextOf } from "../http2/client/connect-socket.ts";
+import { Interruption } from "../interruption.ts";
+import { type EncodedMessage, encodeMessage } from "../message/encoded-message.ts";
+import type { MessageType } from "../message/message-type.ts";
+import type { MethodDescriptor } from "../message/method.ts";
+import { refusedCall } from "../refused-call.ts";
+import { channelClosedError, RpcError, StatusCode } from "../status.ts";
+import { ConnectingClient } from "./connecting-client.ts";
+import { grpcJs } from "./library.ts";
+import { toGrpcMetadata, toRpcError } from "./status-mapping.ts";
 
 /** Throws `TypeError` if the endpoint is not valid. */
 export function createGrpcJsChannel(

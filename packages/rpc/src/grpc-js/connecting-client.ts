@@ -9,7 +9,7 @@
  */
 import type { Client, connectivityState } from "@grpc/grpc-js";
 import type { Clock, Timer } from "@sagong/base";
-import { grpcJs } from "./library.js";
+import { grpcJs } from "./library.ts";
 
 export interface ConnectingOptions {
   readonly clock: Clock;

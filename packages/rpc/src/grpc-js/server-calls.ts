@@ -7,12 +7,12 @@ import type {
   ServerWritableStream,
 } from "@grpc/grpc-js";
 import { isPromise } from "@sagong/base";
-import type { PeerIdentity, ServerCall } from "../handler.js";
-import { Interruption } from "../interruption.js";
-import { subjectOf } from "../listener/peer-identity.js";
-import type { AnyMethod } from "../message/method.js";
-import { type Metadata, RpcError, StatusCode } from "../status.js";
-import { fromGrpcMetadata, toGrpcMetadata, toRpcError } from "./status-mapping.js";
+import type { PeerIdentity, ServerCall } from "../handler.ts";
+import { Interruption } from "../interruption.ts";
+import { subjectOf } from "../listener/peer-identity.ts";
+import type { AnyMethod } from "../message/method.ts";
+import { type Metadata, RpcError, StatusCode } from "../status.ts";
+import { fromGrpcMetadata, toGrpcMetadata, toRpcError } from "./status-mapping.ts";
 
 export interface HandlerContext {
   readonly method: AnyMethod;

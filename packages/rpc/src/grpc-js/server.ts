@@ -14,20 +14,20 @@ import type {
   UntypedServiceImplementation,
 } from "@grpc/grpc-js";
 import { realClock } from "@sagong/base/real";
-import type { ServiceImplementation } from "../handler.js";
-import { respondNotFound } from "../http/http-exchange.js";
-import { adaptHttpHandler, adaptUpgrades } from "../http/node-exchange.js";
-import { ConnectionListener, type Http2Socket } from "../listener/connection-listener.js";
-import { encodeMessage } from "../message/encoded-message.js";
+import type { ServiceImplementation } from "../handler.ts";
+import { respondNotFound } from "../http/http-exchange.ts";
+import { adaptHttpHandler, adaptUpgrades } from "../http/node-exchange.ts";
+import { ConnectionListener, type Http2Socket } from "../listener/connection-listener.ts";
+import { encodeMessage } from "../message/encoded-message.ts";
 import type {
   ListenAddress,
   ListenRequest,
   RpcServer,
   RpcServerOptions,
   Traffic,
-} from "../server.js";
-import { grpcJs } from "./library.js";
-import { adaptClientStream, adaptDuplex, adaptServerStream, adaptUnary } from "./server-calls.js";
+} from "../server.ts";
+import { grpcJs } from "./library.ts";
+import { adaptClientStream, adaptDuplex, adaptServerStream, adaptUnary } from "./server-calls.ts";
 
 const DEFAULT_MAX_REQUEST_BYTES = 2 * 1024 * 1024;
 const DEFAULT_GRACE_MS = 5_000;

@@ -1,9 +1,9 @@
 /** Converts errors and metadata between grpc-js and this package. */
 import type { Metadata as GrpcMetadata, ServiceError } from "@grpc/grpc-js";
 import { errorText } from "@sagong/base";
-import { MessageDecodeError } from "../message/decode-error.js";
-import { type Metadata, RpcError, StatusCode } from "../status.js";
-import { grpcJs } from "./library.js";
+import { MessageDecodeError } from "../message/decode-error.ts";
+import { type Metadata, RpcError, StatusCode } from "../status.ts";
+import { grpcJs } from "./library.ts";
 
 const CODES = new Set<number>(Object.values(StatusCode));
 

@@ -4,8 +4,8 @@
  * meaning is the same.
  */
 import type { Duplex } from "node:stream";
-import type { PeerIdentity } from "../handler.js";
-import type { PeerCertificateInfo } from "../listener/peer-identity.js";
+import type { PeerIdentity } from "../handler.ts";
+import type { PeerCertificateInfo } from "../listener/peer-identity.ts";
 
 export interface HttpRequest {
   readonly method: string;

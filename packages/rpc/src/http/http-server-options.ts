@@ -1,6 +1,6 @@
-import type { ServerTls } from "../server.js";
-import type { Transport } from "../transport.js";
-import type { HttpHandler } from "./http-exchange.js";
+import type { ServerTls } from "../server.ts";
+import type { Transport } from "../transport.ts";
+import type { HttpHandler } from "./http-exchange.ts";
 
 export interface HttpServerOptions {
   readonly handler: HttpHandler;

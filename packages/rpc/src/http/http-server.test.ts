@@ -3,10 +3,10 @@ import { request as httpRequest, type IncomingMessage } from "node:http";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { connect as connectTcp, type Socket } from "node:net";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { createHttpServer } from "../create-http-server.js";
-import type { RpcServer } from "../server.js";
-import { TRANSPORTS } from "../transport.js";
-import type { HttpHandler, HttpResponse } from "./http-exchange.js";
+import { createHttpServer } from "../create-http-server.ts";
+import type { RpcServer } from "../server.ts";
+import { TRANSPORTS } from "../transport.ts";
+import type { HttpHandler, HttpResponse } from "./http-exchange.ts";
 
 interface Answer {
   readonly status: number;

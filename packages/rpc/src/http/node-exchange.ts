@@ -5,13 +5,13 @@ import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { TLSSocket } from "node:tls";
 import type { Clock } from "@sagong/base";
-import type { PeerIdentity } from "../handler.js";
+import type { PeerIdentity } from "../handler.ts";
 import {
   peerIdentityOf,
   type PeerCertificateInfo,
   presentedCertificateOf,
-} from "../listener/peer-identity.js";
-import type { HttpHandler, HttpRequest, HttpResponse } from "./http-exchange.js";
+} from "../listener/peer-identity.ts";
+import type { HttpHandler, HttpRequest, HttpResponse } from "./http-exchange.ts";
 
 /** The error code of HTTP/2 for a failure of the server (RFC 9113 §7). */
 const INTERNAL_ERROR = 0x2;

@@ -2,10 +2,10 @@
 import type * as Http2 from "node:http2";
 import { createRequire } from "node:module";
 import { realClock } from "@sagong/base/real";
-import { ConnectionListener } from "../listener/connection-listener.js";
-import type { RpcServer } from "../server.js";
-import type { HttpServerOptions } from "./http-server-options.js";
-import { adaptHttpHandler, adaptUpgrades } from "./node-exchange.js";
+import { ConnectionListener } from "../listener/connection-listener.ts";
+import type { RpcServer } from "../server.ts";
+import type { HttpServerOptions } from "./http-server-options.ts";
+import { adaptHttpHandler, adaptUpgrades } from "./node-exchange.ts";
 
 const DEFAULT_GRACE_MS = 5_000;
 const require = createRequire(import.meta.url);

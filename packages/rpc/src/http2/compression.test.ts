@@ -2,14 +2,14 @@ import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from "node
 import { once } from "node:events";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { HealthCheckRequest } from "../gen/health.js";
-import { implement } from "../handler.js";
-import { EncodedMessage } from "../message/encoded-message.js";
-import type { MethodDescriptor } from "../message/method.js";
-import type { RpcServer } from "../server.js";
-import { StatusCode } from "../status.js";
-import { prefixMessage } from "./grpc/message-writer.js";
-import { createHttp2Server } from "./server/http2-server.js";
+import { HealthCheckRequest } from "../gen/health.ts";
+import { implement } from "../handler.ts";
+import { EncodedMessage } from "../message/encoded-message.ts";
+import type { MethodDescriptor } from "../message/method.ts";
+import type { RpcServer } from "../server.ts";
+import { StatusCode } from "../status.ts";
+import { prefixMessage } from "./grpc/message-writer.ts";
+import { createHttp2Server } from "./server/http2-server.ts";
 
 const MAX_REQUEST_BYTES = 100_000;
 

@@ -1,7 +1,7 @@
 import { VirtualClock } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { DeadlineHolder, DeadlineTimer } from "./deadline-timer.js";
+import { DeadlineHolder, DeadlineTimer } from "./deadline-timer.ts";
 
 class FakeDeadlineHolder extends DeadlineHolder {
   readonly #onExpired: () => void;

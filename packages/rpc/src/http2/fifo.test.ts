@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Fifo } from "./fifo.js";
+import { Fifo } from "./fifo.ts";
 
 describe("Fifo", () => {
   it("behaves like an array under push() and shift()", async () => {

@@ -1,6 +1,6 @@
 import { gunzipSync } from "node:zlib";
 import { errorText, hasCode } from "@sagong/base";
-import { RpcError, StatusCode } from "../status.js";
+import { RpcError, StatusCode } from "../status.ts";
 
 /** Decompresses a message with gzip. Throws `RpcError` if it is invalid or larger than the limit. */
 export function inflate(message: Uint8Array, messageBytesMax: number): Uint8Array {

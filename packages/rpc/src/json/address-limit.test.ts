@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { AddressLimit } from "./address-limit.js";
+import { AddressLimit } from "./address-limit.ts";
 
 it("AddressLimit delays only the excess calls of one address, and skips those that have left", async () => {
   const limit = new AddressLimit(1);

@@ -9,16 +9,16 @@
  * services recognize calls from the gateway.
  */
 import { encodeUtf8, errorText } from "@sagong/base";
-import type { Channel } from "../channel.js";
-import type { FileDescriptorProto, MethodDescriptorProto } from "../gen/descriptor.js";
-import type { HttpRequest, HttpResponse } from "../http/http-exchange.js";
-import type { LocalChannel } from "../memory/memory-channel.js";
-import type { MethodDescriptor, MethodKind } from "../message/method.js";
-import { type Metadata, RpcError, StatusCode } from "../status.js";
-import { AddressLimit } from "./address-limit.js";
-import { JsonFieldError, JsonMessages, type JsonObject } from "./json-messages.js";
-import { jsonObjects } from "./json-values.js";
-import { MessageSchemas } from "./message-schemas.js";
+import type { Channel } from "../channel.ts";
+import type { FileDescriptorProto, MethodDescriptorProto } from "../gen/descriptor.ts";
+import type { HttpRequest, HttpResponse } from "../http/http-exchange.ts";
+import type { LocalChannel } from "../memory/memory-channel.ts";
+import type { MethodDescriptor, MethodKind } from "../message/method.ts";
+import { type Metadata, RpcError, StatusCode } from "../status.ts";
+import { AddressLimit } from "./address-limit.ts";
+import { JsonFieldError, JsonMessages, type JsonObject } from "./json-messages.ts";
+import { jsonObjects } from "./json-values.ts";
+import { MessageSchemas } from "./message-schemas.ts";
 
 export interface JsonGatewayOptions {
   /** Called on the first request, because many servers never get a request. */

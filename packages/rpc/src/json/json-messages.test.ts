@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { DescriptorProto, FieldDescriptorProto, FileDescriptorProto } from "../gen/descriptor.js";
-import { JsonMessages, type JsonObject } from "./json-messages.js";
-import { FieldType, MessageSchemas } from "./message-schemas.js";
+import { DescriptorProto, FieldDescriptorProto, FileDescriptorProto } from "../gen/descriptor.ts";
+import { JsonMessages, type JsonObject } from "./json-messages.ts";
+import { FieldType, MessageSchemas } from "./message-schemas.ts";
 
 const REPEATED = 3;
 const enumType = [

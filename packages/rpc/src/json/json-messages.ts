@@ -6,16 +6,16 @@
  * The results are `MessageType`s, so a channel sends and receives them like generated messages.
  */
 import { isRecord } from "@sagong/base";
-import { messageType } from "../message/define-message.js";
-import type { MessageType } from "../message/message-type.js";
-import type { Reader } from "../message/reader.js";
-import type { Writer } from "../message/writer.js";
+import { messageType } from "../message/define-message.ts";
+import type { MessageType } from "../message/message-type.ts";
+import type { Reader } from "../message/reader.ts";
+import type { Writer } from "../message/writer.ts";
 import {
   type FieldSchema,
   FieldType,
   type MessageSchema,
   type MessageSchemas,
-} from "./message-schemas.js";
+} from "./message-schemas.ts";
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 

@@ -1,6 +1,6 @@
 import { encodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { jsonObjects } from "./json-values.js";
+import { jsonObjects } from "./json-values.ts";
 
 async function read(text: string, { partBytes = 1_000, maxBytes = 100 } = {}) {
   const bytes = encodeUtf8(text);

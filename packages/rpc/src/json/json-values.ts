@@ -3,8 +3,8 @@
  * complete. Only white space is allowed between them.
  */
 import { concatBytes, decodeUtf8, errorText, limitJsonDepth } from "@sagong/base";
-import { RpcError, StatusCode } from "../status.js";
-import type { JsonObject } from "./json-messages.js";
+import { RpcError, StatusCode } from "../status.ts";
+import type { JsonObject } from "./json-messages.ts";
 
 const [QUOTE, BACKSLASH] = [0x22, 0x5c];
 const OPENS: ReadonlySet<number> = new Set([0x7b, 0x5b]); // { [

@@ -4,7 +4,7 @@ import type {
   EnumDescriptorProto,
   FieldDescriptorProto,
   FileDescriptorProto,
-} from "../gen/descriptor.js";
+} from "../gen/descriptor.ts";
 
 /** The values of FieldDescriptorProto.Type that the generator supports. */
 export const FieldType = {

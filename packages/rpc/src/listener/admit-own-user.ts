@@ -2,7 +2,7 @@
 import { connect, type Socket } from "node:net";
 import { type Clock, errorText } from "@sagong/base";
 import { isFromOwnUser } from "@sagong/base/real";
-import { readUntil } from "./read-until.js";
+import { readUntil } from "./read-until.ts";
 
 /** The first byte of every TLS connection: a record of type handshake (RFC 8446 §5.1). Never the start of HTTP. */
 export const TLS_HANDSHAKE = 0x16;

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type AddressInfo } from "node:net";
 import { connect } from "node:tls";
 import { expect, it } from "vitest";
-import { hasServerName } from "./client-hello.js";
+import { hasServerName } from "./client-hello.ts";
 
 /** The first message of Node's own client. */
 async function captureClientHello(servername: string): Promise<Buffer> {

@@ -10,15 +10,15 @@ import {
   type TLSSocket,
 } from "node:tls";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import type { Channel } from "../channel.js";
-import { createChannel } from "../create-channel.js";
-import { createServer } from "../create-server.js";
-import { HealthCheckRequest, HealthService } from "../gen/health.js";
-import { implement, type PeerIdentity } from "../handler.js";
-import { CLIENT_PREFACE } from "../http2/frames/frame.js";
-import type { ListenRequest, RpcServer, RpcServerOptions } from "../server.js";
-import { testCertificate } from "../testing/test-certificates.js";
-import { TRANSPORTS } from "../transport.js";
+import type { Channel } from "../channel.ts";
+import { createChannel } from "../create-channel.ts";
+import { createServer } from "../create-server.ts";
+import { HealthCheckRequest, HealthService } from "../gen/health.ts";
+import { implement, type PeerIdentity } from "../handler.ts";
+import { CLIENT_PREFACE } from "../http2/frames/frame.ts";
+import type { ListenRequest, RpcServer, RpcServerOptions } from "../server.ts";
+import { testCertificate } from "../testing/test-certificates.ts";
+import { TRANSPORTS } from "../transport.ts";
 
 /** Each certificate is self-signed. */
 const OURS = testCertificate("localhost");

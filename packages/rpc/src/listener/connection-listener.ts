@@ -18,13 +18,13 @@ import { TLSSocket } from "node:tls";
 import type { Duplex } from "node:stream";
 import type { Clock } from "@sagong/base";
 import { openFilesMax, SocketWriter } from "@sagong/base/real";
-import type { PeerIdentity } from "../handler.js";
-import type { ListenAddress, ListenRequest, ServerTls, Traffic } from "../server.js";
-import { admitOwnUser, TLS_HANDSHAKE } from "./admit-own-user.js";
-import { ConnectionLimit } from "./connection-limit.js";
-import { peerIdentityOf } from "./peer-identity.js";
-import { readUntil } from "./read-until.js";
-import { createHandshake, type Handshake } from "./tls-handshakes.js";
+import type { PeerIdentity } from "../handler.ts";
+import type { ListenAddress, ListenRequest, ServerTls, Traffic } from "../server.ts";
+import { admitOwnUser, TLS_HANDSHAKE } from "./admit-own-user.ts";
+import { ConnectionLimit } from "./connection-limit.ts";
+import { peerIdentityOf } from "./peer-identity.ts";
+import { readUntil } from "./read-until.ts";
+import { createHandshake, type Handshake } from "./tls-handshakes.ts";
 
 /** The first bytes of every HTTP/2 connection (RFC 9113 §3.4). No HTTP/1.1 request begins with them. */
 const HTTP2_PREFACE = "PRI * HTTP/2";

@@ -1,5 +1,5 @@
 import type { PeerCertificate, TLSSocket } from "node:tls";
-import type { PeerIdentity } from "../handler.js";
+import type { PeerIdentity } from "../handler.ts";
 
 /** The certificate that a client has presented, whether or not a known authority has signed it. */
 export interface PeerCertificateInfo {

@@ -8,9 +8,9 @@ import {
 } from "node:tls";
 import { realClock } from "@sagong/base/real";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import type { RefusedClient, ServerTls, TlsMaterial } from "../server.js";
-import { testAuthority } from "../testing/test-authority.js";
-import { createHandshake, type HandshakeOptions } from "./tls-handshakes.js";
+import type { RefusedClient, ServerTls, TlsMaterial } from "../server.ts";
+import { testAuthority } from "../testing/test-authority.ts";
+import { createHandshake, type HandshakeOptions } from "./tls-handshakes.ts";
 
 const AUTHORITY = testAuthority();
 const STRANGERS = testAuthority("strangers");

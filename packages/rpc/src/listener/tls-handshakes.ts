@@ -14,10 +14,10 @@ import {
 } from "node:tls";
 import { type Clock, errorText, type Timer } from "@sagong/base";
 import { trustIntermediateCas, trustOptions } from "@sagong/base/real";
-import type { VerifiedPeer, Refusal, RefusedClient, ServerTls } from "../server.js";
-import { hasServerName } from "./client-hello.js";
-import { closeIfNotYetValid } from "./close-if-not-yet-valid.js";
-import { readUntil } from "./read-until.js";
+import type { VerifiedPeer, Refusal, RefusedClient, ServerTls } from "../server.ts";
+import { hasServerName } from "./client-hello.ts";
+import { closeIfNotYetValid } from "./close-if-not-yet-valid.ts";
+import { readUntil } from "./read-until.ts";
 
 /**
  * Default timeout for the handshake and the decision whether to accept the client. The connection

@@ -1,6 +1,6 @@
 import { realClock } from "@sagong/base/real";
-import { channelSuite } from "../testing/channel-suite.js";
-import { createMemoryChannel } from "./memory-channel.js";
+import { channelSuite } from "../testing/channel-suite.ts";
+import { createMemoryChannel } from "./memory-channel.ts";
 
 channelSuite("createMemoryChannel()", async (services) => {
   const channel = createMemoryChannel(services, { clock: realClock() });

@@ -3,7 +3,7 @@
  * and decoded, so that the two sides never share objects.
  */
 import { setMaxListeners } from "node:events";
-import type { CallOptions, Channel, DuplexCall } from "../channel.js";
+import type { CallOptions, Channel, DuplexCall } from "../channel.ts";
 import type {
   ClientStreamHandler,
   DuplexHandler,
@@ -11,15 +11,15 @@ import type {
   ServerStreamHandler,
   ServiceImplementation,
   UnaryHandler,
-} from "../handler.js";
-import { Interruption } from "../interruption.js";
-import { type EncodedMessage, encodeMessage } from "../message/encoded-message.js";
-import type { MessageType } from "../message/message-type.js";
-import type { AnyMethod, MethodDescriptor } from "../message/method.js";
-import { channelClosedError, RpcError, StatusCode } from "../status.js";
+} from "../handler.ts";
+import { Interruption } from "../interruption.ts";
+import { type EncodedMessage, encodeMessage } from "../message/encoded-message.ts";
+import type { MessageType } from "../message/message-type.ts";
+import type { AnyMethod, MethodDescriptor } from "../message/method.ts";
+import { channelClosedError, RpcError, StatusCode } from "../status.ts";
 import type { Clock, Timer } from "@sagong/base";
-import { toRpcError } from "../to-rpc-error.js";
-import { Pipe } from "./pipe.js";
+import { toRpcError } from "../to-rpc-error.ts";
+import { Pipe } from "./pipe.ts";
 
 /** Maximum number of requests of a duplex call that wait for the handler. */
 const PIPE_MESSAGES = 16;

@@ -1,12 +1,12 @@
 import { realClock } from "@sagong/base/real";
 import { describe, expect, it } from "vitest";
-import type { Channel } from "../channel.js";
-import { HealthCheckRequest } from "../gen/health.js";
-import { RpcError, StatusCode } from "../status.js";
-import { channelSuite } from "../testing/channel-suite.js";
-import { EchoService } from "../testing/echo-service.js";
-import { createMemoryChannel } from "./memory-channel.js";
-import { createSwitchedChannel } from "./switched-channel.js";
+import type { Channel } from "../channel.ts";
+import { HealthCheckRequest } from "../gen/health.ts";
+import { RpcError, StatusCode } from "../status.ts";
+import { channelSuite } from "../testing/channel-suite.ts";
+import { EchoService } from "../testing/echo-service.ts";
+import { createMemoryChannel } from "./memory-channel.ts";
+import { createSwitchedChannel } from "./switched-channel.ts";
 
 channelSuite("createSwitchedChannel()", async (services) => {
   const behind = createMemoryChannel(services, { clock: realClock() });

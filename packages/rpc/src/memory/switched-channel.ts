@@ -3,9 +3,9 @@
  * target channel that is available when the call begins. If there is no target, the call fails with
  * the reason.
  */
-import type { Channel } from "../channel.js";
-import { refusedCall } from "../refused-call.js";
-import { channelClosedError, RpcError } from "../status.js";
+import type { Channel } from "../channel.ts";
+import { refusedCall } from "../refused-call.ts";
+import { channelClosedError, RpcError } from "../status.ts";
 
 /**
  * Closing this channel also closes its current target. Earlier targets must be closed by their

@@ -4,8 +4,8 @@
  */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Reader } from "./reader.js";
-import { Writer } from "./writer.js";
+import { Reader } from "./reader.ts";
+import { Writer } from "./writer.ts";
 
 /**
  * Generates arbitrary numbers, plus a few numbers that share their low or high halves in every

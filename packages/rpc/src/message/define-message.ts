@@ -1,8 +1,8 @@
 /** Creates a `MessageType` from generated functions. */
-import { MessageDecodeError } from "./decode-error.js";
-import type { MessageType } from "./message-type.js";
-import { Reader } from "./reader.js";
-import { Writer } from "./writer.js";
+import { MessageDecodeError } from "./decode-error.ts";
+import type { MessageType } from "./message-type.ts";
+import { Reader } from "./reader.ts";
+import { Writer } from "./writer.ts";
 
 export function messageType<T>(
   name: string,

@@ -5,7 +5,7 @@
  * same type.
  */
 import { concatBytes } from "@sagong/base";
-import type { MessageType } from "./message-type.js";
+import type { MessageType } from "./message-type.ts";
 
 export class EncodedMessage {
   /** The parts of the message, in order. They must not change before they are sent. */

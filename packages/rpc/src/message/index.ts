@@ -1,9 +1,9 @@
 // Messages and methods as data. Pure, so that state machines can use generated messages
-export { MessageDecodeError } from "./decode-error.js";
-export { EncodedMessage, encodeMessage } from "./encoded-message.js";
-export { messageType } from "./define-message.js";
-export type { MessageType } from "./message-type.js";
-export type { AnyMethod, MethodDescriptor, MethodKind, ServiceDescriptor } from "./method.js";
+export { MessageDecodeError } from "./decode-error.ts";
+export { EncodedMessage, encodeMessage } from "./encoded-message.ts";
+export { messageType } from "./define-message.ts";
+export type { MessageType } from "./message-type.ts";
+export type { AnyMethod, MethodDescriptor, MethodKind, ServiceDescriptor } from "./method.ts";
 // For generated code, and for codecs that are driven by a table
-export { Reader } from "./reader.js";
-export { Writer } from "./writer.js";
+export { Reader } from "./reader.ts";
+export { Writer } from "./writer.ts";

@@ -2,8 +2,8 @@
  * A protobuf message type as a value. Generated modules export these values, and all other code is
  * generic over them.
  */
-import type { Reader } from "./reader.js";
-import type { Writer } from "./writer.js";
+import type { Reader } from "./reader.ts";
+import type { Writer } from "./writer.ts";
 
 export interface MessageType<T> {
   /** Full protobuf name, such as `etcdserverpb.RangeRequest`. */

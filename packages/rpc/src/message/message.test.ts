@@ -1,10 +1,10 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { MessageDecodeError } from "./decode-error.js";
-import { messageType } from "./define-message.js";
-import type { MessageType } from "./message-type.js";
-import type { Reader } from "./reader.js";
-import type { Writer } from "./writer.js";
+import { MessageDecodeError } from "./decode-error.ts";
+import { messageType } from "./define-message.ts";
+import type { MessageType } from "./message-type.ts";
+import type { Reader } from "./reader.ts";
+import type { Writer } from "./writer.ts";
 
 interface Node {
   readonly number: number;

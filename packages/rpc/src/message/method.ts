@@ -2,7 +2,7 @@
  * Services as data. A generated module exports one `ServiceDescriptor` per proto service. Servers,
  * channels and adapters are generic over it, and know nothing else about a service.
  */
-import type { MessageType } from "./message-type.js";
+import type { MessageType } from "./message-type.ts";
 
 export type MethodKind = "unary" | "server-stream" | "client-stream" | "duplex";
 

@@ -6,9 +6,9 @@
  * Invariant: position <= the length. Every read beyond the end throws.
  */
 import { decodeUtf8 } from "@sagong/base";
-import { MessageDecodeError } from "./decode-error.js";
-import type { Uint64Halves } from "./halves.js";
-import type { MessageType } from "./message-type.js";
+import { MessageDecodeError } from "./decode-error.ts";
+import type { Uint64Halves } from "./halves.ts";
+import type { MessageType } from "./message-type.ts";
 
 /** Maximum nesting depth. Without a limit, a sender could overflow our stack. */
 const MAX_DEPTH = 100;

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { Reader } from "./reader.js";
-import { Writer } from "./writer.js";
+import { Reader } from "./reader.ts";
+import { Writer } from "./writer.ts";
 
 it("Writer keeps nested messages intact across slab boundaries", async () => {
   const lengths = fc.array(fc.nat({ max: 20_000 }), { minLength: 1, maxLength: 40 });

@@ -7,8 +7,8 @@
  * each message would cost more than all the writing (a sixth of the time of a store put).
  */
 import { encodeUtf8 } from "@sagong/base";
-import { type Uint64Halves, halvesOf } from "./halves.js";
-import type { MessageType } from "./message-type.js";
+import { type Uint64Halves, halvesOf } from "./halves.ts";
+import type { MessageType } from "./message-type.ts";
 
 const SLAB_BYTES = 65_536;
 /**

@@ -3,12 +3,12 @@
  * in all combinations, and for the memory channel.
  */
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import type { Channel } from "../channel.js";
-import { HealthCheckRequest } from "../gen/health.js";
-import type { ServiceImplementation } from "../handler.js";
-import { EncodedMessage } from "../message/encoded-message.js";
-import { RpcError, StatusCode } from "../status.js";
-import { EchoService, echoService, type EchoLog } from "./echo-service.js";
+import type { Channel } from "../channel.ts";
+import { HealthCheckRequest } from "../gen/health.ts";
+import type { ServiceImplementation } from "../handler.ts";
+import { EncodedMessage } from "../message/encoded-message.ts";
+import { RpcError, StatusCode } from "../status.ts";
+import { EchoService, echoService, type EchoLog } from "./echo-service.ts";
 
 export interface ChannelFixture {
   readonly channel: Channel;

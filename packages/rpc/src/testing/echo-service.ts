@@ -1,11 +1,11 @@
 /** The service for the tests of all transports. Uses the messages of the health service in every kind of call. */
-import { HealthCheckRequest, HealthCheckResponse } from "../gen/health.js";
-import { implement, type ServerCall, type ServiceImplementation } from "../handler.js";
-import { EncodedMessage } from "../message/encoded-message.js";
-import type { MessageType } from "../message/message-type.js";
-import type { MethodDescriptor, MethodKind } from "../message/method.js";
-import { Outbox } from "../outbox.js";
-import { RpcError, StatusCode } from "../status.js";
+import { HealthCheckRequest, HealthCheckResponse } from "../gen/health.ts";
+import { implement, type ServerCall, type ServiceImplementation } from "../handler.ts";
+import { EncodedMessage } from "../message/encoded-message.ts";
+import type { MessageType } from "../message/message-type.ts";
+import type { MethodDescriptor, MethodKind } from "../message/method.ts";
+import { Outbox } from "../outbox.ts";
+import { RpcError, StatusCode } from "../status.ts";
 
 /** Records the requests and actions of the handlers. */
 export interface EchoLog {

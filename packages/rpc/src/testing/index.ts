@@ -1,3 +1,3 @@
-export { type ChannelFixture, channelSuite } from "./channel-suite.js";
-export { type TestCertificate, testCertificate } from "./test-certificates.js";
-export { type TestAuthority, testAuthority, type TestNames } from "./test-authority.js";
+export { type ChannelFixture, channelSuite } from "./channel-suite.ts";
+export { type TestCertificate, testCertificate } from "./test-certificates.ts";
+export { type TestAuthority, testAuthority, type TestNames } from "./test-authority.ts";

@@ -1,14 +1,14 @@
 /** The parsers that `npm run fuzz` tests, with their writers. */
-export { ClientConnection } from "../http2/connection/client-connection.js";
-export type { ClientEvent, ServerEvent } from "../http2/connection/connection-event.js";
-export { FieldBlockAssembler } from "../http2/connection/field-block.js";
-export { DEFAULT_LIMITS } from "../http2/connection/limits.js";
-export { ServerConnection } from "../http2/connection/server-connection.js";
-export { FrameParser } from "../http2/frames/frame-parser.js";
-export { CLIENT_PREFACE } from "../http2/frames/frame.js";
-export { MessageReader } from "../http2/grpc/message-reader.js";
-export type { HeaderField } from "../http2/hpack/header-field.js";
-export { HpackDecoder } from "../http2/hpack/hpack-decoder.js";
-export { HpackEncoder } from "../http2/hpack/hpack-encoder.js";
-export { HpackError } from "../http2/hpack/hpack-error.js";
-export { inflate } from "../http2/inflate.js";
+export { ClientConnection } from "../http2/connection/client-connection.ts";
+export type { ClientEvent, ServerEvent } from "../http2/connection/connection-event.ts";
+export { FieldBlockAssembler } from "../http2/connection/field-block.ts";
+export { DEFAULT_LIMITS } from "../http2/connection/limits.ts";
+export { ServerConnection } from "../http2/connection/server-connection.ts";
+export { FrameParser } from "../http2/frames/frame-parser.ts";
+export { CLIENT_PREFACE } from "../http2/frames/frame.ts";
+export { MessageReader } from "../http2/grpc/message-reader.ts";
+export type { HeaderField } from "../http2/hpack/header-field.ts";
+export { HpackDecoder } from "../http2/hpack/hpack-decoder.ts";
+export { HpackEncoder } from "../http2/hpack/hpack-encoder.ts";
+export { HpackError } from "../http2/hpack/hpack-error.ts";
+export { inflate } from "../http2/inflate.ts";

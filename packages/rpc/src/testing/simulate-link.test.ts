@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { simulateLink } from "./simulate-link.js";
+import { simulateLink } from "./simulate-link.ts";
 
 const SEEDS = Number(process.env["SAGONG_FUZZ_SEEDS"] ?? 30);
 

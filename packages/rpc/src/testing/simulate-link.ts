@@ -8,12 +8,12 @@
  *   pings       a server with etcd's ping policy keeps the connection
  */
 import { type Random, randomBelow, randomFraction, seededRandom, VirtualClock } from "@sagong/base";
-import { ClientConnection } from "../http2/connection/client-connection.js";
-import { DEFAULT_LIMITS, pingLimits } from "../http2/connection/limits.js";
-import { ServerConnection } from "../http2/connection/server-connection.js";
-import { WindowBudget } from "../http2/connection/window-budget.js";
-import { Fifo } from "../http2/fifo.js";
-import { ErrorCode } from "../http2/frames/error-code.js";
+import { ClientConnection } from "../http2/connection/client-connection.ts";
+import { DEFAULT_LIMITS, pingLimits } from "../http2/connection/limits.ts";
+import { ServerConnection } from "../http2/connection/server-connection.ts";
+import { WindowBudget } from "../http2/connection/window-budget.ts";
+import { Fifo } from "../http2/fifo.ts";
+import { ErrorCode } from "../http2/frames/error-code.ts";
 
 interface Conditions {
   roundTripMs: number;

@@ -1,8 +1,8 @@
 /** A certificate authority for tests: issues certificates for any names, and revocation lists. */
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
-import { encodeName, type Issuer, keyIdentifier, writeCertificate } from "../x509/certificate.js";
-import { writeRevocationList } from "../x509/write-revocation-list.js";
-import type { TestCertificate } from "./test-certificates.js";
+import { encodeName, type Issuer, keyIdentifier, writeCertificate } from "../x509/certificate.ts";
+import { writeRevocationList } from "../x509/write-revocation-list.ts";
+import type { TestCertificate } from "./test-certificates.ts";
 
 export interface TestAuthority {
   /** The authority's own certificate, in PEM format. */

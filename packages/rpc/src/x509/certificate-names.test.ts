@@ -1,7 +1,7 @@
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { encodeName, writeCertificate } from "./certificate.js";
-import { matchesHost, namesOf } from "./certificate-names.js";
+import { encodeName, writeCertificate } from "./certificate.ts";
+import { matchesHost, namesOf } from "./certificate-names.ts";
 
 const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
 const SUBJECT = { commonName: "etcd.example", organization: "" };

@@ -5,8 +5,8 @@
 import type { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import { ASN1Class } from "@oslojs/asn1";
-import { extensionOf } from "./certificate.js";
-import { addressBytes, SUBJECT_ALTERNATIVES } from "./der.js";
+import { extensionOf } from "./certificate.ts";
+import { addressBytes, SUBJECT_ALTERNATIVES } from "./der.ts";
 
 /** The host names in a certificate's "subject alternative names" (RFC 5280, 4.2.1.6). */
 export interface CertificateNames {

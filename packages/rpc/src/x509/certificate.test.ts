@@ -7,7 +7,7 @@ import {
   subjectKeyId,
   subjectName,
   writeCertificate,
-} from "./certificate.js";
+} from "./certificate.ts";
 
 const SUBJECT = { commonName: "뗏목", organization: "system:nodes" };
 const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });

@@ -29,7 +29,7 @@ import {
   SUBJECT_ALTERNATIVES,
   encodeTagged,
   encodeTime,
-} from "./der.js";
+} from "./der.ts";
 
 /** A subject. Empty parts are omitted from the name. */
 export interface Subject {

@@ -10,10 +10,10 @@ export {
   subjectKeyId,
   subjectName,
   writeCertificate,
-} from "./certificate.js";
-export { matchesHost, type CertificateNames, namesOf } from "./certificate-names.js";
-export { writeRevocationList } from "./write-revocation-list.js";
-export { readRevokedSerials } from "./read-revocation-list.js";
+} from "./certificate.ts";
+export { matchesHost, type CertificateNames, namesOf } from "./certificate-names.ts";
+export { writeRevocationList } from "./write-revocation-list.ts";
+export { readRevokedSerials } from "./read-revocation-list.ts";
 export {
   addressBytes,
   alternativeNames,
@@ -23,4 +23,4 @@ export {
   sequence,
   SUBJECT_ALTERNATIVES,
   encodeTagged,
-} from "./der.js";
+} from "./der.ts";

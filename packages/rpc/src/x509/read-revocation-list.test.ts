@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { testAuthority } from "../testing/test-authority.js";
-import { readRevokedSerials } from "./read-revocation-list.js";
+import { testAuthority } from "../testing/test-authority.ts";
+import { readRevokedSerials } from "./read-revocation-list.ts";
 
 /** Output of `openssl ca -gencrl`: a list that revokes serial number 10, and an empty list. */
 const OF_OPENSSL = `-----BEGIN X509 CRL-----

@@ -1,8 +1,8 @@
 /** Writes a certificate revocation list (RFC 5280, 5.1), signed with ECDSA and SHA-256. */
 import { sign } from "node:crypto";
 import { ASN1Integer, encodeASN1, parseASN1NoLeftoverBytes } from "@oslojs/asn1";
-import type { Issuer } from "./certificate.js";
-import { encodeBitString, oid, pemText, sequence, encodeTime } from "./der.js";
+import type { Issuer } from "./certificate.ts";
+import { encodeBitString, oid, pemText, sequence, encodeTime } from "./der.ts";
 
 const VERSION_2 = 1n;
 const ECDSA_WITH_SHA256 = sequence(oid("1.2.840.10045.4.3.2"));

@@ -5,13 +5,13 @@
  */
 import { concatBytes, encodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { ClientConnection } from "../../src/http2/connection/client-connection.js";
-import { DEFAULT_LIMITS } from "../../src/http2/connection/limits.js";
-import { ServerConnection } from "../../src/http2/connection/server-connection.js";
-import { CLIENT_PREFACE } from "../../src/http2/frames/frame.js";
-import { GET } from "../../src/http2/testing/raw-client.js";
-import { OK } from "../../src/http2/testing/raw-peer.js";
-import { type Dice, forSeeds } from "../support/dice.js";
+import { ClientConnection } from "../../src/http2/connection/client-connection.ts";
+import { DEFAULT_LIMITS } from "../../src/http2/connection/limits.ts";
+import { ServerConnection } from "../../src/http2/connection/server-connection.ts";
+import { CLIENT_PREFACE } from "../../src/http2/frames/frame.ts";
+import { GET } from "../../src/http2/testing/raw-client.ts";
+import { OK } from "../../src/http2/testing/raw-peer.ts";
+import { type Dice, forSeeds } from "../support/dice.ts";
 import {
   continuation,
   data,
@@ -28,7 +28,7 @@ import {
   TRAILER_BLOCK,
   unknownFrame,
   windowUpdate,
-} from "../support/frame-bytes.js";
+} from "../support/frame-bytes.ts";
 
 const clock = { monotonicMs: () => 0 };
 const LIMITS = { ...DEFAULT_LIMITS, outputBytesMax: 20_000 };

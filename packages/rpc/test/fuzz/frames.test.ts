@@ -5,17 +5,17 @@
  */
 import { encodeUtf8, VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { ClientConnection } from "../../src/http2/connection/client-connection.js";
-import type { ClientEvent, ServerEvent } from "../../src/http2/connection/connection-event.js";
-import { DEFAULT_LIMITS } from "../../src/http2/connection/limits.js";
-import { ServerConnection } from "../../src/http2/connection/server-connection.js";
-import { CLIENT_PREFACE, DEFAULT_WINDOW } from "../../src/http2/frames/frame.js";
-import type { HeaderField } from "../../src/http2/hpack/header-field.js";
-import { HpackEncoder } from "../../src/http2/hpack/hpack-encoder.js";
-import { GET } from "../../src/http2/testing/raw-client.js";
-import { OK } from "../../src/http2/testing/raw-peer.js";
-import { ProtocolAuditor, FrameSplitter } from "../support/auditor.js";
-import { type Dice, forSeeds } from "../support/dice.js";
+import { ClientConnection } from "../../src/http2/connection/client-connection.ts";
+import type { ClientEvent, ServerEvent } from "../../src/http2/connection/connection-event.ts";
+import { DEFAULT_LIMITS } from "../../src/http2/connection/limits.ts";
+import { ServerConnection } from "../../src/http2/connection/server-connection.ts";
+import { CLIENT_PREFACE, DEFAULT_WINDOW } from "../../src/http2/frames/frame.ts";
+import type { HeaderField } from "../../src/http2/hpack/header-field.ts";
+import { HpackEncoder } from "../../src/http2/hpack/hpack-encoder.ts";
+import { GET } from "../../src/http2/testing/raw-client.ts";
+import { OK } from "../../src/http2/testing/raw-peer.ts";
+import { ProtocolAuditor, FrameSplitter } from "../support/auditor.ts";
+import { type Dice, forSeeds } from "../support/dice.ts";
 import {
   ACK,
   END_HEADERS,
@@ -28,7 +28,7 @@ import {
   SETTINGS_ACK,
   Type,
   uint32,
-} from "../support/frame-bytes.js";
+} from "../support/frame-bytes.ts";
 
 const LIMITS = {
   ...DEFAULT_LIMITS,

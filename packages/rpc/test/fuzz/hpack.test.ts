@@ -3,12 +3,12 @@
  * Our decoder must agree with a naive one on all blocks: valid or mutated, new or repeated.
  */
 import { describe, expect, it } from "vitest";
-import type { HeaderField } from "../../src/http2/hpack/header-field.js";
-import { HpackDecoder } from "../../src/http2/hpack/hpack-decoder.js";
-import { HpackEncoder } from "../../src/http2/hpack/hpack-encoder.js";
-import { HpackError } from "../../src/http2/hpack/hpack-error.js";
-import { type Dice, forSeeds } from "../support/dice.js";
-import { type Line, NaiveDecoder } from "../support/naive-hpack.js";
+import type { HeaderField } from "../../src/http2/hpack/header-field.ts";
+import { HpackDecoder } from "../../src/http2/hpack/hpack-decoder.ts";
+import { HpackEncoder } from "../../src/http2/hpack/hpack-encoder.ts";
+import { HpackError } from "../../src/http2/hpack/hpack-error.ts";
+import { type Dice, forSeeds } from "../support/dice.ts";
+import { type Line, NaiveDecoder } from "../support/naive-hpack.ts";
 
 const NAMES = [":path", ":method", "content-type", "a", "custom-name", "cookie", "x".repeat(300)];
 const INDEXINGS = ["incremental", "incremental", "without", "never"] as const;

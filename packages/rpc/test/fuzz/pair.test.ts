@@ -9,14 +9,14 @@
  */
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { ClientConnection } from "../../src/http2/connection/client-connection.js";
-import { type ConnectionLimits, DEFAULT_LIMITS } from "../../src/http2/connection/limits.js";
-import { ServerConnection } from "../../src/http2/connection/server-connection.js";
-import { DEFAULT_WINDOW } from "../../src/http2/frames/frame.js";
-import { GET } from "../../src/http2/testing/raw-client.js";
-import { OK } from "../../src/http2/testing/raw-peer.js";
-import { ProtocolAuditor, FrameSplitter } from "../support/auditor.js";
-import { type Dice, forSeeds } from "../support/dice.js";
+import { ClientConnection } from "../../src/http2/connection/client-connection.ts";
+import { type ConnectionLimits, DEFAULT_LIMITS } from "../../src/http2/connection/limits.ts";
+import { ServerConnection } from "../../src/http2/connection/server-connection.ts";
+import { DEFAULT_WINDOW } from "../../src/http2/frames/frame.ts";
+import { GET } from "../../src/http2/testing/raw-client.ts";
+import { OK } from "../../src/http2/testing/raw-peer.ts";
+import { ProtocolAuditor, FrameSplitter } from "../support/auditor.ts";
+import { type Dice, forSeeds } from "../support/dice.ts";
 
 const CALLS = 30;
 const TRAILERS = [{ name: "done", value: "yes" }];

@@ -12,12 +12,12 @@ import {
 } from "node:http2";
 import { addAbortSignal } from "node:stream";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { CallOptions, Channel } from "../../src/channel.js";
-import { createChannel } from "../../src/create-channel.js";
-import { errorOfReset } from "../../src/http2/client/response-fields.js";
-import { HealthCheckRequest, HealthCheckResponse, HealthService } from "../../src/gen/health.js";
-import { type RpcError, StatusCode } from "../../src/status.js";
-import { addMessagePrefix } from "../support/grpc-caller.js";
+import type { CallOptions, Channel } from "../../src/channel.ts";
+import { createChannel } from "../../src/create-channel.ts";
+import { errorOfReset } from "../../src/http2/client/response-fields.ts";
+import { HealthCheckRequest, HealthCheckResponse, HealthService } from "../../src/gen/health.ts";
+import { type RpcError, StatusCode } from "../../src/status.ts";
+import { addMessagePrefix } from "../support/grpc-caller.ts";
 
 const HEAD = { ":status": 200, "content-type": "application/grpc" };
 const OK_MESSAGE = addMessagePrefix(

@@ -1,13 +1,13 @@
 /** Tests our server against gRPC over HTTP/2 (PROTOCOL-HTTP2.md), with hand-written requests. */
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { HealthCheckRequest, HealthCheckResponse } from "../../src/gen/health.js";
-import { implement, type ServerCall } from "../../src/handler.js";
-import { createHttp2Server } from "../../src/http2/server/http2-server.js";
-import type { MethodDescriptor, MethodKind } from "../../src/message/method.js";
-import type { RpcServer } from "../../src/server.js";
-import { RpcError, StatusCode } from "../../src/status.js";
-import { GrpcCaller, addMessagePrefix, statusOf } from "../support/grpc-caller.js";
+import { HealthCheckRequest, HealthCheckResponse } from "../../src/gen/health.ts";
+import { implement, type ServerCall } from "../../src/handler.ts";
+import { createHttp2Server } from "../../src/http2/server/http2-server.ts";
+import type { MethodDescriptor, MethodKind } from "../../src/message/method.ts";
+import type { RpcServer } from "../../src/server.ts";
+import { RpcError, StatusCode } from "../../src/status.ts";
+import { GrpcCaller, addMessagePrefix, statusOf } from "../support/grpc-caller.ts";
 
 function method<Kind extends MethodKind>(
   name: string,

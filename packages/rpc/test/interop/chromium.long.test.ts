@@ -5,8 +5,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { describe, expect, it } from "vitest";
-import { startInteropServer } from "../support/interop-server.js";
-import { findTool, run } from "../support/tools.js";
+import { startInteropServer } from "../support/interop-server.ts";
+import { findTool, run } from "../support/tools.ts";
 
 const chromium = findTool("chromium");
 

@@ -5,8 +5,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type InteropServer, patternBytes, startInteropServer } from "../support/interop-server.js";
-import { findTool, run } from "../support/tools.js";
+import { type InteropServer, patternBytes, startInteropServer } from "../support/interop-server.ts";
+import { findTool, run } from "../support/tools.ts";
 
 const curl = findTool("curl");
 

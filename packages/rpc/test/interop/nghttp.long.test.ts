@@ -2,10 +2,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { HealthCheckRequest } from "../../src/gen/health.js";
-import { prefixMessage } from "../../src/http2/grpc/message-writer.js";
-import { type InteropServer, patternBytes, startInteropServer } from "../support/interop-server.js";
-import { findTool, run } from "../support/tools.js";
+import { HealthCheckRequest } from "../../src/gen/health.ts";
+import { prefixMessage } from "../../src/http2/grpc/message-writer.ts";
+import { type InteropServer, patternBytes, startInteropServer } from "../support/interop-server.ts";
+import { findTool, run } from "../support/tools.ts";
 
 const nghttp = findTool("nghttp");
 const h2load = findTool("h2load");

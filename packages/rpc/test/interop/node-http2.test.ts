@@ -5,8 +5,8 @@
 import { once } from "node:events";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { Dice } from "../support/dice.js";
-import { type InteropServer, patternBytes, startInteropServer } from "../support/interop-server.js";
+import { Dice } from "../support/dice.ts";
+import { type InteropServer, patternBytes, startInteropServer } from "../support/interop-server.ts";
 
 describe.each([
   { name: "plain", tls: false },

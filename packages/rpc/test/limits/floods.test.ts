@@ -5,9 +5,9 @@
  */
 import { concatBytes } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { ErrorCode } from "../../src/http2/frames/error-code.js";
-import { DEFAULT_LIMITS } from "../../src/http2/connection/limits.js";
-import { RawClient } from "../../src/http2/testing/raw-client.js";
+import { ErrorCode } from "../../src/http2/frames/error-code.ts";
+import { DEFAULT_LIMITS } from "../../src/http2/connection/limits.ts";
+import { RawClient } from "../../src/http2/testing/raw-client.ts";
 import {
   ACK,
   continuation,
@@ -27,9 +27,9 @@ import {
   Type,
   unknownFrame,
   windowUpdate,
-} from "../support/frame-bytes.js";
-import { RawServer } from "../support/raw-server.js";
-import { SUBJECTS, type TestSession, reactionOf } from "../support/subject.js";
+} from "../support/frame-bytes.ts";
+import { RawServer } from "../support/raw-server.ts";
+import { SUBJECTS, type TestSession, reactionOf } from "../support/subject.ts";
 
 /** Sent at once, this many frames exceed every allowance of DEFAULT_LIMITS. */
 const FRAMES = 25_000;

@@ -4,13 +4,13 @@
  */
 import { connect } from "node:http2";
 import { describe, expect, it, vi } from "vitest";
-import { HealthCheckRequest, HealthCheckResponse } from "../../src/gen/health.js";
-import { implement } from "../../src/handler.js";
-import { DEFAULT_LIMITS } from "../../src/http2/connection/limits.js";
-import { MessageReader } from "../../src/http2/grpc/message-reader.js";
-import { createHttp2Server } from "../../src/http2/server/http2-server.js";
-import type { MethodDescriptor } from "../../src/message/method.js";
-import { CALL_HEADERS } from "../support/grpc-caller.js";
+import { HealthCheckRequest, HealthCheckResponse } from "../../src/gen/health.ts";
+import { implement } from "../../src/handler.ts";
+import { DEFAULT_LIMITS } from "../../src/http2/connection/limits.ts";
+import { MessageReader } from "../../src/http2/grpc/message-reader.ts";
+import { createHttp2Server } from "../../src/http2/server/http2-server.ts";
+import type { MethodDescriptor } from "../../src/message/method.ts";
+import { CALL_HEADERS } from "../support/grpc-caller.ts";
 
 describe("one message in parts of one byte", () => {
   it("uses a bounded amount of memory", () => {

@@ -1,8 +1,8 @@
 /** Windows of a few bytes, and thousands of streams that wait for them. */
 import { describe, expect, it } from "vitest";
-import { RawClient } from "../../src/http2/testing/raw-client.js";
-import { OK } from "../../src/http2/testing/raw-peer.js";
-import { settings, windowUpdate } from "../support/frame-bytes.js";
+import { RawClient } from "../../src/http2/testing/raw-client.ts";
+import { OK } from "../../src/http2/testing/raw-peer.ts";
+import { settings, windowUpdate } from "../support/frame-bytes.ts";
 
 /** Opens streams that have more data to send than the connection's window allows. */
 function openBlockedStreams(streams: number): RawClient {

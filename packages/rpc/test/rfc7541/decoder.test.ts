@@ -1,11 +1,11 @@
 /** RFC 7541: the blocks that a decoder must accept and must refuse. */
 import { fromHex } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { RawClient } from "../../src/http2/testing/raw-client.js";
-import { HpackDecoder } from "../../src/http2/hpack/hpack-decoder.js";
-import { HpackError } from "../../src/http2/hpack/hpack-error.js";
-import { ErrorCode } from "../../src/http2/frames/error-code.js";
-import { headers } from "../support/frame-bytes.js";
+import { RawClient } from "../../src/http2/testing/raw-client.ts";
+import { HpackDecoder } from "../../src/http2/hpack/hpack-decoder.ts";
+import { HpackError } from "../../src/http2/hpack/hpack-error.ts";
+import { ErrorCode } from "../../src/http2/frames/error-code.ts";
+import { headers } from "../support/frame-bytes.ts";
 
 const decoder = (): HpackDecoder => new HpackDecoder({ listBytesMax: 1_000_000 });
 const bytesOf = (hex: string): Uint8Array => fromHex(hex.replaceAll(" ", "")) ?? new Uint8Array();

@@ -1,9 +1,9 @@
 /** RFC 7541: the rules for encoders, checked on the blocks that ours writes. */
 import { toHex } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import type { HeaderField } from "../../src/http2/hpack/header-field.js";
-import { HpackDecoder } from "../../src/http2/hpack/hpack-decoder.js";
-import { HpackEncoder } from "../../src/http2/hpack/hpack-encoder.js";
+import type { HeaderField } from "../../src/http2/hpack/header-field.ts";
+import { HpackDecoder } from "../../src/http2/hpack/hpack-decoder.ts";
+import { HpackEncoder } from "../../src/http2/hpack/hpack-encoder.ts";
 
 const decoder = (): HpackDecoder => new HpackDecoder({ listBytesMax: 1_000_000 });
 const indexedField = (name: string, value: string): HeaderField => ({

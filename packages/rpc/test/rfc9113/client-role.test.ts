@@ -1,8 +1,8 @@
 /** RFC 9113: the rules that apply only to clients. */
 import { describe, expect, it } from "vitest";
-import { ErrorCode } from "../../src/http2/frames/error-code.js";
-import { SettingId } from "../../src/http2/frames/frame.js";
-import { OK } from "../../src/http2/testing/raw-peer.js";
+import { ErrorCode } from "../../src/http2/frames/error-code.ts";
+import { SettingId } from "../../src/http2/frames/frame.ts";
+import { OK } from "../../src/http2/testing/raw-peer.ts";
 import {
   data,
   goaway,
@@ -16,8 +16,8 @@ import {
   SETTINGS_ACK,
   unknownFrame,
   windowUpdate,
-} from "../support/frame-bytes.js";
-import { RawServer } from "../support/raw-server.js";
+} from "../support/frame-bytes.ts";
+import { RawServer } from "../support/raw-server.ts";
 
 const { enablePush, initialWindowSize, maxConcurrentStreams } = SettingId;
 

@@ -1,9 +1,9 @@
 /** RFC 9113 §3: how a connection begins. */
 import { concatBytes, encodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { ErrorCode } from "../../src/http2/frames/error-code.js";
-import { CLIENT_PREFACE, DEFAULT_FRAME_BYTES, SettingId } from "../../src/http2/frames/frame.js";
-import { GET, RawClient } from "../../src/http2/testing/raw-client.js";
+import { ErrorCode } from "../../src/http2/frames/error-code.ts";
+import { CLIENT_PREFACE, DEFAULT_FRAME_BYTES, SettingId } from "../../src/http2/frames/frame.ts";
+import { GET, RawClient } from "../../src/http2/testing/raw-client.ts";
 import {
   data,
   END_HEADERS,
@@ -18,7 +18,7 @@ import {
   SETTINGS_ACK,
   unknownFrame,
   windowUpdate,
-} from "../support/frame-bytes.js";
+} from "../support/frame-bytes.ts";
 
 const PREFACE = encodeUtf8(CLIENT_PREFACE);
 

@@ -19,9 +19,9 @@ import {
   Type,
   unknownFrame,
   windowUpdate,
-} from "../support/frame-bytes.js";
-import { describeRules } from "../support/rules.js";
-import { SUBJECTS, reactionOf } from "../support/subject.js";
+} from "../support/frame-bytes.ts";
+import { describeRules } from "../support/rules.ts";
+import { SUBJECTS, reactionOf } from "../support/subject.ts";
 
 const MAX = 16_384;
 

@@ -1,8 +1,8 @@
 /** RFC 9113 §5: stream states, stream ids, concurrency, and how errors are reported. */
 import { describe, expect, it } from "vitest";
-import { ErrorCode } from "../../src/http2/frames/error-code.js";
-import { RawClient } from "../../src/http2/testing/raw-client.js";
-import { OK } from "../../src/http2/testing/raw-peer.js";
+import { ErrorCode } from "../../src/http2/frames/error-code.ts";
+import { RawClient } from "../../src/http2/testing/raw-client.ts";
+import { OK } from "../../src/http2/testing/raw-peer.ts";
 import {
   continuation,
   data,
@@ -17,9 +17,9 @@ import {
   TRAILER_BLOCK,
   unknownFrame,
   windowUpdate,
-} from "../support/frame-bytes.js";
-import { type Rule, describeRules } from "../support/rules.js";
-import { type StreamState, SUBJECTS, reactionOf } from "../support/subject.js";
+} from "../support/frame-bytes.ts";
+import { type Rule, describeRules } from "../support/rules.ts";
+import { type StreamState, SUBJECTS, reactionOf } from "../support/subject.ts";
 
 const FRAMES: Readonly<Record<string, (id: number) => Uint8Array>> = {
   DATA: (id) => data(id),

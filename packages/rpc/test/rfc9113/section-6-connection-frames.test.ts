@@ -1,9 +1,9 @@
 /** RFC 9113 §6.5, §6.7 to §6.9: frames of the connection, and windows. */
 import { describe, expect, it } from "vitest";
-import { ErrorCode } from "../../src/http2/frames/error-code.js";
-import { DEFAULT_WINDOW, SettingId, WINDOW_MAX } from "../../src/http2/frames/frame.js";
-import { RawClient } from "../../src/http2/testing/raw-client.js";
-import { OK } from "../../src/http2/testing/raw-peer.js";
+import { ErrorCode } from "../../src/http2/frames/error-code.ts";
+import { DEFAULT_WINDOW, SettingId, WINDOW_MAX } from "../../src/http2/frames/frame.ts";
+import { RawClient } from "../../src/http2/testing/raw-client.ts";
+import { OK } from "../../src/http2/testing/raw-peer.ts";
 import {
   ACK,
   data,
@@ -20,9 +20,9 @@ import {
   SETTINGS_ACK,
   Type,
   windowUpdate,
-} from "../support/frame-bytes.js";
-import { describeRules } from "../support/rules.js";
-import { SUBJECTS, reactionOf } from "../support/subject.js";
+} from "../support/frame-bytes.ts";
+import { describeRules } from "../support/rules.ts";
+import { SUBJECTS, reactionOf } from "../support/subject.ts";
 
 const PROTOCOL = "connection: PROTOCOL_ERROR";
 const SIZE = "connection: FRAME_SIZE_ERROR";

@@ -16,9 +16,9 @@ import {
   TRAILER_BLOCK,
   Type,
   uint32,
-} from "../support/frame-bytes.js";
-import { type Rule, describeRules } from "../support/rules.js";
-import { SUBJECTS, reactionOf } from "../support/subject.js";
+} from "../support/frame-bytes.ts";
+import { type Rule, describeRules } from "../support/rules.ts";
+import { SUBJECTS, reactionOf } from "../support/subject.ts";
 
 const PROTOCOL = "connection: PROTOCOL_ERROR";
 const SIZE = "connection: FRAME_SIZE_ERROR";

@@ -1,11 +1,11 @@
 /** RFC 9113 §8: which requests and responses are malformed, and how they are handled. */
 import { describe, expect, it } from "vitest";
-import { ErrorCode } from "../../src/http2/frames/error-code.js";
-import type { HeaderField } from "../../src/http2/hpack/header-field.js";
-import { GET, RawClient } from "../../src/http2/testing/raw-client.js";
-import { OK } from "../../src/http2/testing/raw-peer.js";
-import { data } from "../support/frame-bytes.js";
-import { RawServer } from "../support/raw-server.js";
+import { ErrorCode } from "../../src/http2/frames/error-code.ts";
+import type { HeaderField } from "../../src/http2/hpack/header-field.ts";
+import { GET, RawClient } from "../../src/http2/testing/raw-client.ts";
+import { OK } from "../../src/http2/testing/raw-peer.ts";
+import { data } from "../support/frame-bytes.ts";
+import { RawServer } from "../support/raw-server.ts";
 
 type Lines = readonly (readonly [name: string, value: string])[];
 

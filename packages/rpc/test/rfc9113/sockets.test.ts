@@ -3,10 +3,10 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { concatBytes, encodeUtf8 } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { createHttp2Server } from "../../src/http2/server/http2-server.js";
-import type { RpcServer } from "../../src/server.js";
-import { FrameSplitter } from "../support/auditor.js";
-import { data, ping, settings, SETTINGS_ACK, Type } from "../support/frame-bytes.js";
+import { createHttp2Server } from "../../src/http2/server/http2-server.ts";
+import type { RpcServer } from "../../src/server.ts";
+import { FrameSplitter } from "../support/auditor.ts";
+import { data, ping, settings, SETTINGS_ACK, Type } from "../support/frame-bytes.ts";
 
 const PREFACE = encodeUtf8("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
 

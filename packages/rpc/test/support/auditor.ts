@@ -6,9 +6,9 @@
  * `input` shows the auditor each frame before the endpoint gets it. The auditor assumes that the
  * frame is accepted. This gives an upper bound, because a refused frame can only end things.
  */
-import { HpackDecoder } from "../../src/http2/hpack/hpack-decoder.js";
-import { ACK, END_HEADERS, END_STREAM, PADDED, Type } from "./frame-bytes.js";
-import type { Role } from "./subject.js";
+import { HpackDecoder } from "../../src/http2/hpack/hpack-decoder.ts";
+import { ACK, END_HEADERS, END_STREAM, PADDED, Type } from "./frame-bytes.ts";
+import type { Role } from "./subject.ts";
 
 const PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 const WINDOW_MAX = 2 ** 31 - 1;

@@ -4,10 +4,10 @@
  */
 import { readFileSync } from "node:fs";
 import { realClock } from "@sagong/base/real";
-import { createHealthService } from "../../src/health-service.js";
-import type { HttpRequest, HttpResponse } from "../../src/http/http-exchange.js";
-import { createHttp2Server } from "../../src/http2/server/http2-server.js";
-import { testCertificate } from "../../src/testing/test-certificates.js";
+import { createHealthService } from "../../src/health-service.ts";
+import type { HttpRequest, HttpResponse } from "../../src/http/http-exchange.ts";
+import { createHttp2Server } from "../../src/http2/server/http2-server.ts";
+import { testCertificate } from "../../src/testing/test-certificates.ts";
 
 const PAGE = new URL("../testdata/interop-page.html", import.meta.url);
 const PART_BYTES = 10_000;

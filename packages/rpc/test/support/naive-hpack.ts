@@ -2,8 +2,8 @@
  * A slow, literal implementation of the HPACK decoder in RFC 7541, as the reference for ours. They
  * share only the static table and the Huffman code.
  */
-import { huffmanDecode } from "../../src/http2/hpack/huffman.js";
-import { STATIC_TABLE } from "../../src/http2/hpack/static-table.js";
+import { huffmanDecode } from "../../src/http2/hpack/huffman.ts";
+import { STATIC_TABLE } from "../../src/http2/hpack/static-table.ts";
 
 export type Line = readonly [name: string, value: string];
 

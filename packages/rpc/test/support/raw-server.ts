@@ -1,7 +1,7 @@
 import { concatBytes } from "@sagong/base";
-import type { HeaderField } from "../../src/http2/hpack/header-field.js";
-import { RawServer as FrameServer } from "../../src/http2/testing/raw-server.js";
-import { settings, SETTINGS_ACK } from "./frame-bytes.js";
+import type { HeaderField } from "../../src/http2/hpack/header-field.ts";
+import { RawServer as FrameServer } from "../../src/http2/testing/raw-server.ts";
+import { settings, SETTINGS_ACK } from "./frame-bytes.ts";
 
 /** A test server that is given its frames as bytes. */
 export class RawServer extends FrameServer {

@@ -1,6 +1,6 @@
 /** Runs a table of rules. Each has the frames to send and the endpoint's expected reaction. */
 import { describe, expect, it } from "vitest";
-import { type Role, SUBJECTS, type TestSession, reactionOf } from "./subject.js";
+import { type Role, SUBJECTS, type TestSession, reactionOf } from "./subject.ts";
 
 export interface Rule {
   /** Section and rule, in our own words. */

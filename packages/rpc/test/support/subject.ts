@@ -3,10 +3,10 @@
  * streams into any state. Rules for both client and server are written once against this interface.
  */
 import { concatBytes } from "@sagong/base";
-import { ErrorCode } from "../../src/http2/frames/error-code.js";
-import type { Frame } from "../../src/http2/frames/frame.js";
-import { RawClient } from "../../src/http2/testing/raw-client.js";
-import { OK } from "../../src/http2/testing/raw-peer.js";
+import { ErrorCode } from "../../src/http2/frames/error-code.ts";
+import type { Frame } from "../../src/http2/frames/frame.ts";
+import { RawClient } from "../../src/http2/testing/raw-client.ts";
+import { OK } from "../../src/http2/testing/raw-peer.ts";
 import {
   END_HEADERS,
   END_STREAM,
@@ -14,8 +14,8 @@ import {
   REQUEST_BLOCK,
   RESPONSE_BLOCK,
   rstStream,
-} from "./frame-bytes.js";
-import { RawServer } from "./raw-server.js";
+} from "./frame-bytes.ts";
+import { RawServer } from "./raw-server.ts";
 
 export type Role = "server" | "client";
 

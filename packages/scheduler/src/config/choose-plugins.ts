@@ -7,8 +7,8 @@
  *                 point and are not disabled there
  */
 import type { FieldErrors } from "@sagong/api/validation";
-import { EXTENSION_POINTS, type ExtensionPoint, PLUGINS } from "../plugins/plugin-definitions.js";
-import type { PluginChoice, PluginsConfiguration } from "./configuration.js";
+import { EXTENSION_POINTS, type ExtensionPoint, PLUGINS } from "../plugins/plugin-definitions.ts";
+import type { PluginChoice, PluginsConfiguration } from "./configuration.ts";
 
 export interface ChosenPlugin {
   readonly name: string;

@@ -4,8 +4,8 @@
  */
 import type { NodeAffinity, TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
 import type { TypeFacts, TypeRef } from "@sagong/api/schema";
-import type { ExtenderConfiguration } from "../extenders/extender-settings.js";
-import { EXTENSION_POINTS, type ExtensionPoint } from "../plugins/plugin-definitions.js";
+import type { ExtenderConfiguration } from "../extenders/extender-settings.ts";
+import { EXTENSION_POINTS, type ExtensionPoint } from "../plugins/plugin-definitions.ts";
 
 export const CONFIG_VERSION = "kubescheduler.config.k8s.io/v1";
 

@@ -1,3 +1,3 @@
 /** Scheduler configuration files. */
-export { loadSchedulerConfiguration } from "./load-configuration.js";
-export type { SchedulerSettings } from "./read-configuration.js";
+export { loadSchedulerConfiguration } from "./load-configuration.ts";
+export type { SchedulerSettings } from "./read-configuration.ts";

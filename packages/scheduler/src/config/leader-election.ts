@@ -1,6 +1,6 @@
 /** The field `leaderElection` of the scheduler's configuration. Pure. */
 import type { Check } from "@sagong/api/validation";
-import type { LeaderElectionConfiguration } from "./configuration.js";
+import type { LeaderElectionConfiguration } from "./configuration.ts";
 
 export interface LeaderSettings {
   /**

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { loadSchema } from "@sagong/api/load-schema";
 import { errorText } from "@sagong/base";
 import { decodeManifest, ObjectError } from "@sagong/client/objects";
-import { readSchedulerConfiguration, type SchedulerSettings } from "./read-configuration.js";
+import { readSchedulerConfiguration, type SchedulerSettings } from "./read-configuration.ts";
 
 /**
  * Reads a KubeSchedulerConfiguration file. Throws `ObjectError` with the file name in its message.

@@ -5,8 +5,8 @@
 import type { TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
 import { checkNodeAffinity, checkSpread } from "@sagong/api/types";
 import { combineChecks, type Check, checkEach, checkFields } from "@sagong/api/validation";
-import type { ScoringStrategy, ShapePoint, WeightedResource } from "../plugins/allocation-score.js";
-import type { PluginSettings } from "../plugins/plugin-definitions.js";
+import type { ScoringStrategy, ShapePoint, WeightedResource } from "../plugins/allocation-score.ts";
+import type { PluginSettings } from "../plugins/plugin-definitions.ts";
 import type {
   DefaultPreemptionArgs,
   InterPodAffinityArgs,
@@ -17,7 +17,7 @@ import type {
   ResourceSpec,
   ShapePointSpec,
   VolumeBindingArgs,
-} from "./configuration.js";
+} from "./configuration.ts";
 
 export interface ArgsDefinition<Args> {
   readonly check: Check<Args>;

@@ -1,6 +1,6 @@
 import { loadSchema } from "@sagong/api/load-schema";
 import { describe, expect, it } from "vitest";
-import { readSchedulerConfiguration, type SchedulerSettings } from "./read-configuration.js";
+import { readSchedulerConfiguration, type SchedulerSettings } from "./read-configuration.ts";
 
 const kubernetes = loadSchema();
 const HEADER = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n";

@@ -14,18 +14,18 @@ import {
   type ExtenderSettings,
   extenderSettings,
   resourcesLeftToExtenders,
-} from "../extenders/extender-settings.js";
-import type { Plugins } from "../framework/plugin.js";
-import { DEFAULT_PREEMPTION, PLUGINS, type PluginSettings } from "../plugins/plugin-definitions.js";
-import { choosePlugins } from "./choose-plugins.js";
+} from "../extenders/extender-settings.ts";
+import type { Plugins } from "../framework/plugin.ts";
+import { DEFAULT_PREEMPTION, PLUGINS, type PluginSettings } from "../plugins/plugin-definitions.ts";
+import { choosePlugins } from "./choose-plugins.ts";
 import {
   CONFIG_TYPES,
   CONFIG_VERSION,
   type ProfileConfiguration,
   type SchedulerConfiguration,
-} from "./configuration.js";
-import { checkLeaderElection, type LeaderSettings, leaderSettings } from "./leader-election.js";
-import { PLUGIN_ARGS } from "./plugin-args.js";
+} from "./configuration.ts";
+import { checkLeaderElection, type LeaderSettings, leaderSettings } from "./leader-election.ts";
+import { PLUGIN_ARGS } from "./plugin-args.ts";
 
 export interface SchedulerSettings {
   /** Plugins by scheduler name. Pods with other scheduler names are ignored. */

@@ -5,8 +5,8 @@
  */
 import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
-import type { ClusterEvent } from "../framework/cluster-event.js";
-import type { FilterPlugin, Plugins, Refusal, ScorePlugin } from "../framework/plugin.js";
+import type { ClusterEvent } from "../framework/cluster-event.ts";
+import type { FilterPlugin, Plugins, Refusal, ScorePlugin } from "../framework/plugin.ts";
 
 /** Any change of the cluster may change an extender's answer. */
 const ANYTHING: readonly ClusterEvent[] = [

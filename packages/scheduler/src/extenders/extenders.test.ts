@@ -9,9 +9,9 @@ import { realClock } from "@sagong/base/real";
 import type { RunningComponent } from "@sagong/client/controller";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { readSchedulerConfiguration } from "../config/read-configuration.js";
-import { startScheduler } from "../start-scheduler.js";
-import { nodeOf, podOf } from "../testing/cluster-objects.js";
+import { readSchedulerConfiguration } from "../config/read-configuration.ts";
+import { startScheduler } from "../start-scheduler.ts";
+import { nodeOf, podOf } from "../testing/cluster-objects.ts";
 
 const WAIT = { timeout: 20_000, interval: 10 };
 const kubernetes = loadSchema();

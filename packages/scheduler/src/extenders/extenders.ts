@@ -2,13 +2,13 @@
 import type { Stored } from "@sagong/api";
 import type { Binding, Node, Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import { type Choice, chooseNode, type ChooseOptions } from "../framework/choose-node.js";
-import type { ClusterView } from "../framework/cluster-view.js";
-import type { Refusal } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import { ExtenderAnswers } from "./extender-answers.js";
-import type { ExtenderSettings } from "./extender-settings.js";
-import { HttpExtender, type PlannedVictims } from "./http-extender.js";
+import { type Choice, chooseNode, type ChooseOptions } from "../framework/choose-node.ts";
+import type { ClusterView } from "../framework/cluster-view.ts";
+import type { Refusal } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import { ExtenderAnswers } from "./extender-answers.ts";
+import type { ExtenderSettings } from "./extender-settings.ts";
+import { HttpExtender, type PlannedVictims } from "./http-extender.ts";
 
 export class Extenders {
   readonly #all: readonly HttpExtender[];

@@ -18,9 +18,9 @@ import {
   serverNameOptions,
 } from "@sagong/base/real";
 import { startDeadline } from "@sagong/client/objects";
-import type { Refusal } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import type { ExtenderSettings } from "./extender-settings.js";
+import type { Refusal } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import type { ExtenderSettings } from "./extender-settings.ts";
 
 export interface ExtenderDependencies {
   readonly clock: Clock;

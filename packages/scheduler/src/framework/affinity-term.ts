@@ -4,7 +4,7 @@
  */
 import type { Pod, PodAffinityTerm } from "@sagong/api/gen/core-v1";
 import type { Labels } from "@sagong/api/selectors";
-import { selectorMatcher } from "./selector-matcher.js";
+import { selectorMatcher } from "./selector-matcher.ts";
 
 /** The parts of a pod that affinity terms and selectors read. */
 export interface PodIdentity {

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type Amounts, amountsOf, maxAmounts, subtractAmounts, addAmounts } from "./amounts.js";
+import { type Amounts, amountsOf, maxAmounts, subtractAmounts, addAmounts } from "./amounts.ts";
 
 const amounts = fc.dictionary(
   fc.constantFrom("cpu", "memory", "pods", "example.com/gpu"),

@@ -2,10 +2,10 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { seededRandom } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
-import { DEFAULT_PLUGINS } from "../plugins/default-plugins.js";
-import { clusterOf, nodeInfoOf, nodeOf, podInfo, podOf } from "../testing/cluster-objects.js";
-import { type Choice, chooseNode, numFeasibleNodesToFind, totalScores } from "./choose-node.js";
-import type { CandidateNode } from "./plugin.js";
+import { DEFAULT_PLUGINS } from "../plugins/default-plugins.ts";
+import { clusterOf, nodeInfoOf, nodeOf, podInfo, podOf } from "../testing/cluster-objects.ts";
+import { type Choice, chooseNode, numFeasibleNodesToFind, totalScores } from "./choose-node.ts";
+import type { CandidateNode } from "./plugin.ts";
 
 const MASTER = { key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" };
 const NOT_HELPFUL = "Preemption is not helpful for scheduling";

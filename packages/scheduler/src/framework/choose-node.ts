@@ -3,23 +3,23 @@
  * (kube-scheduler's schedulePod). Pure.
  */
 import { type Random, randomBelow } from "@sagong/base";
-import type { ClusterView } from "./cluster-view.js";
-import { findFeasibleNodes } from "./find-feasible-nodes.js";
-import { fitErrorText } from "./fit-error.js";
+import type { ClusterView } from "./cluster-view.ts";
+import { findFeasibleNodes } from "./find-feasible-nodes.ts";
+import { fitErrorText } from "./fit-error.ts";
 import {
   FatalRefusalError,
   runFilters,
   type PreparedFilter,
   prepareFilters,
-} from "./run-filters.js";
-import { type EquivalenceCache, isCacheable, NodeVerdictCache } from "./equivalence-cache.js";
-import type { CandidateNode, FilterPlugin, NodeScorer, Plugins, ScorePlugin } from "./plugin.js";
-import type { PodInfo } from "./pod-info.js";
+} from "./run-filters.ts";
+import { type EquivalenceCache, isCacheable, NodeVerdictCache } from "./equivalence-cache.ts";
+import type { CandidateNode, FilterPlugin, NodeScorer, Plugins, ScorePlugin } from "./plugin.ts";
+import type { PodInfo } from "./pod-info.ts";
 import {
   planPreemption,
   type PreemptionPlan,
   preemptionText,
-} from "./preemption/plan-preemption.js";
+} from "./preemption/plan-preemption.ts";
 
 export interface ChooseOptions {
   readonly plugins: Plugins;

@@ -1,9 +1,9 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { nodeInfoOf, nodeOf, podOf } from "../testing/cluster-objects.js";
-import { ClusterCache } from "./cluster-cache.js";
-import { podKey } from "./pod-info.js";
+import { nodeInfoOf, nodeOf, podOf } from "../testing/cluster-objects.ts";
+import { ClusterCache } from "./cluster-cache.ts";
+import { podKey } from "./pod-info.ts";
 
 const NODES = ["a", "b", "c"];
 const step = fc.oneof(

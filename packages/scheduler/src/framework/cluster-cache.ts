@@ -16,18 +16,18 @@ import {
   NO_DEVICES,
   NO_STORAGE,
   type StorageView,
-} from "./cluster-view.js";
-import { DefaultSelectors } from "./default-selectors.js";
-import { DomainCounter, type Topology } from "./domain-tally.js";
-import { EquivalenceCache } from "./equivalence-cache.js";
-import { ImageSpread } from "./image-spread.js";
-import { NodeInfo } from "./node-info.js";
-import { type Nomination, Nominations } from "./nominations.js";
-import type { CandidateNode } from "./plugin.js";
-import { PodClasses } from "./pod-classes.js";
-import { classKeyOf, type PodInfo, podInfoOf, podKey } from "./pod-info.js";
-import { isBeingResized } from "./pod-requests.js";
-import { DisruptionBudgets } from "./preemption/disruption-budgets.js";
+} from "./cluster-view.ts";
+import { DefaultSelectors } from "./default-selectors.ts";
+import { DomainCounter, type Topology } from "./domain-tally.ts";
+import { EquivalenceCache } from "./equivalence-cache.ts";
+import { ImageSpread } from "./image-spread.ts";
+import { NodeInfo } from "./node-info.ts";
+import { type Nomination, Nominations } from "./nominations.ts";
+import type { CandidateNode } from "./plugin.ts";
+import { PodClasses } from "./pod-classes.ts";
+import { classKeyOf, type PodInfo, podInfoOf, podKey } from "./pod-info.ts";
+import { isBeingResized } from "./pod-requests.ts";
+import { DisruptionBudgets } from "./preemption/disruption-budgets.ts";
 
 interface PodPlacement {
   readonly nodeName: string;

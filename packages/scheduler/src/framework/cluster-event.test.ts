@@ -1,7 +1,7 @@
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { nodeOf, podOf } from "../testing/cluster-objects.js";
-import { nodeEvents, assignedPodEvents } from "./cluster-event.js";
+import { nodeOf, podOf } from "../testing/cluster-objects.ts";
+import { nodeEvents, assignedPodEvents } from "./cluster-event.ts";
 
 const before = nodeOf("a", { labels: { zone: "x" } });
 const ready = { type: "Ready", status: "True" };

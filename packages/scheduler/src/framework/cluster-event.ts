@@ -5,9 +5,9 @@
 import type { Stored } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import type { Node, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
-import type { NamespaceLabels } from "./affinity-term.js";
-import type { CandidateNode } from "./plugin.js";
-import type { PodInfo } from "./pod-info.js";
+import type { NamespaceLabels } from "./affinity-term.ts";
+import type { CandidateNode } from "./plugin.ts";
+import type { PodInfo } from "./pod-info.ts";
 
 export type ClusterEvent =
   | "node-added"

@@ -9,13 +9,13 @@ import type {
   ResourceSlice,
 } from "@sagong/api/gen/resource-v1";
 import type { CSIDriver, CSINode, StorageClass } from "@sagong/api/gen/storage-v1";
-import type { NamespaceLabels } from "./affinity-term.js";
-import type { ImageSpread } from "./image-spread.js";
-import type { Nominations } from "./nominations.js";
-import type { CandidateNode } from "./plugin.js";
-import type { DomainCounter } from "./domain-tally.js";
-import type { PodClasses } from "./pod-classes.js";
-import type { DisruptionBudgets } from "./preemption/disruption-budgets.js";
+import type { NamespaceLabels } from "./affinity-term.ts";
+import type { ImageSpread } from "./image-spread.ts";
+import type { Nominations } from "./nominations.ts";
+import type { CandidateNode } from "./plugin.ts";
+import type { DomainCounter } from "./domain-tally.ts";
+import type { PodClasses } from "./pod-classes.ts";
+import type { DisruptionBudgets } from "./preemption/disruption-budgets.ts";
 
 export interface ClusterView {
   /** All existing nodes in a stable order. */

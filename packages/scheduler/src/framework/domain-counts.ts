@@ -2,9 +2,9 @@
  * Adds up pods or their weights by topology domain. A domain is a topology key plus a node's value
  * for that key. Pure.
  */
-import { LayeredCounts } from "./layered-counts.js";
-import type { CandidateNode } from "./plugin.js";
-import type { PodGroup } from "./pod-classes.js";
+import { LayeredCounts } from "./layered-counts.ts";
+import type { CandidateNode } from "./plugin.ts";
+import type { PodGroup } from "./pod-classes.ts";
 
 export class DomainCounts {
   readonly #byKey = new Map<string, LayeredCounts>();

@@ -3,10 +3,10 @@ import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { seededRandom } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { DEFAULT_PLUGINS as plugins } from "../plugins/default-plugins.js";
-import { nodeOf, podInfo, podOf, type PodOptions } from "../testing/cluster-objects.js";
-import { type Choice, chooseNode } from "./choose-node.js";
-import { ClusterCache } from "./cluster-cache.js";
+import { DEFAULT_PLUGINS as plugins } from "../plugins/default-plugins.ts";
+import { nodeOf, podInfo, podOf, type PodOptions } from "../testing/cluster-objects.ts";
+import { type Choice, chooseNode } from "./choose-node.ts";
+import { ClusterCache } from "./cluster-cache.ts";
 
 const ZONE = "zone";
 const HOST = "kubernetes.io/hostname";

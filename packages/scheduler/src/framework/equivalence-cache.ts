@@ -7,11 +7,11 @@
  *
  * NM1 Nothing stays cached for a node after the node, its pods or its nominations change.
  */
-import type { Verdict } from "./run-filters.js";
-import type { CandidateNode, NodeScorer, Plugins, Refusal, PodSignature } from "./plugin.js";
-import { type PodInfo, priorityOf } from "./pod-info.js";
-import type { Victims } from "./preemption/victims.js";
-import { ReasonCounts, VerdictCounts } from "./refusals.js";
+import type { Verdict } from "./run-filters.ts";
+import type { CandidateNode, NodeScorer, Plugins, Refusal, PodSignature } from "./plugin.ts";
+import { type PodInfo, priorityOf } from "./pod-info.ts";
+import type { Victims } from "./preemption/victims.ts";
+import { ReasonCounts, VerdictCounts } from "./refusals.ts";
 
 /**
  * Maximum number of cached pod kinds. The least recently used kind is dropped. Each kind takes

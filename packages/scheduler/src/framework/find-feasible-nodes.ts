@@ -3,11 +3,11 @@
  * (kube-scheduler's findNodesThatFitPod). If all plugins judge by the node alone, cached verdicts
  * for equivalent pods are reused. An unchanged node then costs only a cache lookup. Pure.
  */
-import type { ClusterView } from "./cluster-view.js";
-import { runFilters, type PreparedFilter, throwIfFatal, type Verdict } from "./run-filters.js";
-import { isCacheable, NodeVerdictCache } from "./equivalence-cache.js";
-import type { CandidateNode } from "./plugin.js";
-import type { PodInfo } from "./pod-info.js";
+import type { ClusterView } from "./cluster-view.ts";
+import { runFilters, type PreparedFilter, throwIfFatal, type Verdict } from "./run-filters.ts";
+import { isCacheable, NodeVerdictCache } from "./equivalence-cache.ts";
+import type { CandidateNode } from "./plugin.ts";
+import type { PodInfo } from "./pod-info.ts";
 
 export interface NodeSearch {
   readonly pod: PodInfo;

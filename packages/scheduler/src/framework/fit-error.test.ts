@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { fitErrorText } from "./fit-error.js";
-import { ReasonCounts } from "./refusals.js";
+import { fitErrorText } from "./fit-error.ts";
+import { ReasonCounts } from "./refusals.ts";
 
 /** Each argument contains the reasons of one node. */
 const countReasons = (...nodes: readonly string[][]): ReasonCounts => {

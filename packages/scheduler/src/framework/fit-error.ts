@@ -6,7 +6,7 @@
  * Pure.
  */
 import { compareText } from "@sagong/base";
-import type { CountedReasons } from "./refusals.js";
+import type { CountedReasons } from "./refusals.ts";
 
 export interface FitFailure {
   readonly nodeCount: number;

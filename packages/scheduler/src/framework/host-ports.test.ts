@@ -1,7 +1,7 @@
 import type { ContainerPort } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { containerOf, podOf } from "../testing/cluster-objects.js";
-import { hostPortsOf, portsConflict } from "./host-ports.js";
+import { containerOf, podOf } from "../testing/cluster-objects.ts";
+import { hostPortsOf, portsConflict } from "./host-ports.ts";
 
 const withPorts = (...ports: ContainerPort[]): ReturnType<typeof containerOf> =>
   containerOf(undefined, { ports });

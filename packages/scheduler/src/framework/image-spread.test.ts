@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { nodeOf } from "../testing/cluster-objects.js";
-import { ClusterCache } from "./cluster-cache.js";
+import { nodeOf } from "../testing/cluster-objects.ts";
+import { ClusterCache } from "./cluster-cache.ts";
 
 describe("ImageSpread", () => {
   it("counts the nodes that have each image while images and nodes are added and removed", () => {

@@ -1,15 +1,15 @@
 /** The cache of the cluster, and the plugin interface. Pure. */
-export { addAmounts, type Amounts, amountsOf } from "./amounts.js";
-export { ClusterCache } from "./cluster-cache.js";
-export type { ClusterView, DeviceView, StorageView } from "./cluster-view.js";
-export { portsConflict } from "./host-ports.js";
-export { NodeInfo } from "./node-info.js";
+export { addAmounts, type Amounts, amountsOf } from "./amounts.ts";
+export { ClusterCache } from "./cluster-cache.ts";
+export type { ClusterView, DeviceView, StorageView } from "./cluster-view.ts";
+export { portsConflict } from "./host-ports.ts";
+export { NodeInfo } from "./node-info.ts";
 export type {
   CandidateNode,
   FilterPlugin,
   NodeLocalFilterPlugin,
   Plugins,
   Refusal,
-} from "./plugin.js";
-export { type PodInfo, podInfoOf, priorityOf } from "./pod-info.js";
-export { podRequests } from "./pod-requests.js";
+} from "./plugin.ts";
+export { type PodInfo, podInfoOf, priorityOf } from "./pod-info.ts";
+export { podRequests } from "./pod-requests.ts";

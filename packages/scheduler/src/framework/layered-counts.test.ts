@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { LayeredCounts } from "./layered-counts.js";
+import { LayeredCounts } from "./layered-counts.ts";
 
 describe("LayeredCounts", () => {
   it("get() returns the weighted sum of any number of layers, and does not modify them", async () => {

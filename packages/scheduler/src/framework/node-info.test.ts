@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { containerOf, nodeInfoOf, nodeOf, podInfo, podOf } from "../testing/cluster-objects.js";
+import { containerOf, nodeInfoOf, nodeOf, podInfo, podOf } from "../testing/cluster-objects.ts";
 
 describe("NodeInfo", () => {
   it("add() replaces an existing pod", () => {

@@ -1,10 +1,10 @@
 /** A node as plugins see it: the API object, and the sums over its pods. Pure. */
 import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
-import { type Amounts, amountsOf, subtractAmounts, addAmounts } from "./amounts.js";
-import type { HostPort } from "./host-ports.js";
-import { type Images, imagesOf } from "./image-spread.js";
-import type { PodInfo } from "./pod-info.js";
+import { type Amounts, amountsOf, subtractAmounts, addAmounts } from "./amounts.ts";
+import type { HostPort } from "./host-ports.ts";
+import { type Images, imagesOf } from "./image-spread.ts";
+import type { PodInfo } from "./pod-info.ts";
 
 export class NodeInfo {
   #node: Stored<Node> | undefined;

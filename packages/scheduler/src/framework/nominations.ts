@@ -2,7 +2,7 @@
  * Tracks the nodes on which room was made for a pod (status.nominatedNodeName). Until that pod is
  * bound, pods with lower priority must leave the room free. Pure.
  */
-import { type PodInfo, priorityOf } from "./pod-info.js";
+import { type PodInfo, priorityOf } from "./pod-info.ts";
 
 export interface Nomination {
   readonly pod: PodInfo;

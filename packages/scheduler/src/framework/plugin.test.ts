@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { normalizeByMax } from "./plugin.js";
+import { normalizeByMax } from "./plugin.ts";
 
 // Cases of kube-scheduler's TestDefaultNormalizeScore.
 describe("normalizeByMax()", () => {

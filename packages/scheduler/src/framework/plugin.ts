@@ -6,10 +6,10 @@
  * pod (Skip).
  */
 import type { Node } from "@sagong/api/gen/core-v1";
-import type { ClusterChange, ClusterEvent } from "./cluster-event.js";
-import type { ClusterView } from "./cluster-view.js";
-import type { NodeInfo } from "./node-info.js";
-import type { PodInfo } from "./pod-info.js";
+import type { ClusterChange, ClusterEvent } from "./cluster-event.ts";
+import type { ClusterView } from "./cluster-view.ts";
+import type { NodeInfo } from "./node-info.ts";
+import type { PodInfo } from "./pod-info.ts";
 
 /** A node whose API object exists. */
 export type CandidateNode = NodeInfo & { readonly node: Node };

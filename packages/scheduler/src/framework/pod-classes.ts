@@ -6,9 +6,9 @@
  *
  * PC1 A pod is counted in the groups and on the node that it had when it was added.
  */
-import type { AffinityTerms, PodIdentity } from "./affinity-term.js";
-import { DomainCounter, type Topology } from "./domain-tally.js";
-import type { PodInfo } from "./pod-info.js";
+import type { AffinityTerms, PodIdentity } from "./affinity-term.ts";
+import { DomainCounter, type Topology } from "./domain-tally.ts";
+import type { PodInfo } from "./pod-info.ts";
 
 export interface PodGroup {
   readonly pods: DomainCounter;

@@ -3,10 +3,10 @@ import { keyOf, keyText } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { internText } from "@sagong/base";
-import { type AffinityTerms, affinityTermsOf, type PodIdentity } from "./affinity-term.js";
-import type { Amounts } from "./amounts.js";
-import { type HostPort, hostPortsOf } from "./host-ports.js";
-import { podNonZeroRequests, podRequests } from "./pod-requests.js";
+import { type AffinityTerms, affinityTermsOf, type PodIdentity } from "./affinity-term.ts";
+import type { Amounts } from "./amounts.ts";
+import { type HostPort, hostPortsOf } from "./host-ports.ts";
+import { podNonZeroRequests, podRequests } from "./pod-requests.ts";
 
 export interface PodInfo extends PodIdentity {
   readonly key: string;

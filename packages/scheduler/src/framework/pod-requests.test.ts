@@ -1,7 +1,7 @@
 import type { Container, PodSpec } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { containerOf, podOf } from "../testing/cluster-objects.js";
-import { podNonZeroRequests, podRequests } from "./pod-requests.js";
+import { containerOf, podOf } from "../testing/cluster-objects.ts";
+import { podNonZeroRequests, podRequests } from "./pod-requests.ts";
 
 const MI = 1024 * 1024;
 

@@ -6,7 +6,7 @@
 import { equalTrees } from "@sagong/api/codec";
 import type { Container, Pod, PodSpec } from "@sagong/api/gen/core-v1";
 import type { ResourceList } from "@sagong/api/types";
-import { type Amounts, amountsOf, maxAmounts, addAmounts } from "./amounts.js";
+import { type Amounts, amountsOf, maxAmounts, addAmounts } from "./amounts.ts";
 
 /**
  * The requests assumed for a container without requests, so that such pods are still spread.

@@ -2,8 +2,8 @@
  * Counts the reasons why nodes refuse a pod. The counts are updated with each verdict, because
  * there may be thousands of nodes and the next equivalent pod gets the same message. Pure.
  */
-import type { Verdict } from "./run-filters.js";
-import type { FilterPlugin, Refusal } from "./plugin.js";
+import type { Verdict } from "./run-filters.ts";
+import type { FilterPlugin, Refusal } from "./plugin.ts";
 
 /** The total number of nodes, and the number of nodes for each reason. */
 export interface CountedReasons {

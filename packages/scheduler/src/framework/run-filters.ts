@@ -4,9 +4,9 @@
  * node. The second check excludes them: they may never arrive, and the pod may require their
  * presence through affinity. Pure.
  */
-import type { ClusterView } from "./cluster-view.js";
-import type { CandidateNode, FilterPlugin, NodeFilter, PodChange, Refusal } from "./plugin.js";
-import type { PodInfo } from "./pod-info.js";
+import type { ClusterView } from "./cluster-view.ts";
+import type { CandidateNode, FilterPlugin, NodeFilter, PodChange, Refusal } from "./plugin.ts";
+import type { PodInfo } from "./pod-info.ts";
 
 export interface PreparedFilter {
   /** Position of the plugin in the profile. */

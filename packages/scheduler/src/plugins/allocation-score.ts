@@ -3,8 +3,8 @@
  * scoringStrategy). There are three strategies: spread pods, pack them, or use a custom curve.
  * Pure.
  */
-import { type CandidateNode, MAX_SCORE } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
+import { type CandidateNode, MAX_SCORE } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
 
 export interface WeightedResource {
   readonly name: string;

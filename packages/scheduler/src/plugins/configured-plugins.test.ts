@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { CandidateNode } from "../framework/plugin.js";
+import type { CandidateNode } from "../framework/plugin.ts";
 import {
   clusterOf,
   nodeInfoOf,
@@ -7,13 +7,13 @@ import {
   podOf,
   refusalBy,
   scoresBy,
-} from "../testing/cluster-objects.js";
-import type { ScoringStrategy } from "./allocation-score.js";
+} from "../testing/cluster-objects.ts";
+import type { ScoringStrategy } from "./allocation-score.ts";
 import {
   configuredNodeAffinity,
   configuredResourcesFit,
   configuredTopologySpread,
-} from "./configured-plugins.js";
+} from "./configured-plugins.ts";
 
 const GPU = "example.com/gpu";
 const ROOM = { cpu: "10", memory: "10Gi", pods: "10", [GPU]: "4" };

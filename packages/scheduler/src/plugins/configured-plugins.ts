@@ -4,15 +4,15 @@
  */
 import type { NodeAffinity, TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
 import { matchesTerm } from "@sagong/api/selectors";
-import type { ClusterView } from "../framework/cluster-view.js";
-import { DomainCounts } from "../framework/domain-counts.js";
-import type { FilterPlugin, Refusal, ScorePlugin } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import { allocationScore, type ScoringStrategy } from "./allocation-score.js";
-import { interPodAffinity } from "./inter-pod-affinity.js";
-import { nodeAffinity } from "./node-affinity.js";
-import { nodeResourcesFit } from "./node-resources-fit.js";
-import { podTopologySpread } from "./pod-topology-spread/pod-topology-spread.js";
+import type { ClusterView } from "../framework/cluster-view.ts";
+import { DomainCounts } from "../framework/domain-counts.ts";
+import type { FilterPlugin, Refusal, ScorePlugin } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import { allocationScore, type ScoringStrategy } from "./allocation-score.ts";
+import { interPodAffinity } from "./inter-pod-affinity.ts";
+import { nodeAffinity } from "./node-affinity.ts";
+import { nodeResourcesFit } from "./node-resources-fit.ts";
+import { podTopologySpread } from "./pod-topology-spread/pod-topology-spread.ts";
 
 type Plugin = FilterPlugin & ScorePlugin;
 

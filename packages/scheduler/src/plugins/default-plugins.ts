@@ -1,5 +1,5 @@
-import type { Plugins } from "../framework/plugin.js";
-import { DEFAULT_PREEMPTION, PLUGINS } from "./plugin-definitions.js";
+import type { Plugins } from "../framework/plugin.ts";
+import { DEFAULT_PREEMPTION, PLUGINS } from "./plugin-definitions.ts";
 
 /** The plugins that the scheduler uses when there is no configuration. */
 export const DEFAULT_PLUGINS: Plugins = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { CandidateNode } from "../framework/plugin.js";
-import { containerOf, nodeInfoOf, nodeOf, podOf, scoresBy } from "../testing/cluster-objects.js";
-import { imageLocality } from "./image-locality.js";
+import type { CandidateNode } from "../framework/plugin.ts";
+import { containerOf, nodeInfoOf, nodeOf, podOf, scoresBy } from "../testing/cluster-objects.ts";
+import { imageLocality } from "./image-locality.ts";
 
 const MB = 1024 * 1024;
 

@@ -1,5 +1,5 @@
-import { imageName } from "../framework/image-spread.js";
-import { MAX_SCORE, type ScorePlugin } from "../framework/plugin.js";
+import { imageName } from "../framework/image-spread.ts";
+import { MAX_SCORE, type ScorePlugin } from "../framework/plugin.ts";
 
 const MB = 1024 * 1024;
 /** Minimum size in bytes. Smaller images are downloaded quickly and do not count. */

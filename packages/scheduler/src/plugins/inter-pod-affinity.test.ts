@@ -1,6 +1,6 @@
 import type { Affinity, Pod, PodAffinityTerm } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import type { CandidateNode } from "../framework/plugin.js";
+import type { CandidateNode } from "../framework/plugin.ts";
 import {
   clusterOf,
   nodeInfoOf,
@@ -9,8 +9,8 @@ import {
   podOf,
   refusalBy,
   scoresBy,
-} from "../testing/cluster-objects.js";
-import { interPodAffinity } from "./inter-pod-affinity.js";
+} from "../testing/cluster-objects.ts";
+import { interPodAffinity } from "./inter-pod-affinity.ts";
 
 const NO_FRIENDS = "node(s) didn't match pod affinity rules";
 const FOES = "node(s) didn't match pod anti-affinity rules";

@@ -3,20 +3,20 @@
  * of the new pod and the anti-affinity of existing pods. The matching pods are counted by domain
  * once per pod; each node then only needs a lookup.
  */
-import type { AffinityTerm, PodIdentity } from "../framework/affinity-term.js";
-import type { ClusterChange } from "../framework/cluster-event.js";
-import type { ClusterView } from "../framework/cluster-view.js";
-import { DomainCounts } from "../framework/domain-counts.js";
-import { DomainCounter } from "../framework/domain-tally.js";
+import type { AffinityTerm, PodIdentity } from "../framework/affinity-term.ts";
+import type { ClusterChange } from "../framework/cluster-event.ts";
+import type { ClusterView } from "../framework/cluster-view.ts";
+import { DomainCounts } from "../framework/domain-counts.ts";
+import { DomainCounter } from "../framework/domain-tally.ts";
 import {
   type CandidateNode,
   type FilterPlugin,
   MAX_SCORE,
   type Refusal,
   type ScorePlugin,
-} from "../framework/plugin.js";
-import type { AffinityGroup, PodGroup } from "../framework/pod-classes.js";
-import type { PodInfo } from "../framework/pod-info.js";
+} from "../framework/plugin.ts";
+import type { AffinityGroup, PodGroup } from "../framework/pod-classes.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
 
 /** This refusal is not resolvable, because evictions cannot add the missing pods. */
 const NO_FRIENDS: Refusal = {

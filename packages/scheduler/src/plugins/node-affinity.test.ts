@@ -1,6 +1,6 @@
 import type { NodeSelectorTerm, Pod, PodSpec } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import type { CandidateNode } from "../framework/plugin.js";
+import type { CandidateNode } from "../framework/plugin.ts";
 import {
   nodeInfoOf,
   nodeOf,
@@ -8,8 +8,8 @@ import {
   podOf,
   refusalBy,
   scorerBy,
-} from "../testing/cluster-objects.js";
-import { nodeAffinity } from "./node-affinity.js";
+} from "../testing/cluster-objects.ts";
+import { nodeAffinity } from "./node-affinity.ts";
 
 type Texts = Readonly<Record<string, string>>;
 

@@ -9,7 +9,7 @@ import {
   normalizeByMax,
   type Refusal,
   type ScorePlugin,
-} from "../framework/plugin.js";
+} from "../framework/plugin.ts";
 
 const REFUSAL: Refusal = {
   reasons: ["node(s) didn't match Pod's node affinity/selector"],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { nodeInfoOf, nodeOf, podOf, refusalBy } from "../testing/cluster-objects.js";
-import { nodeDeclaredFeatures } from "./node-declared-features.js";
+import { nodeInfoOf, nodeOf, podOf, refusalBy } from "../testing/cluster-objects.ts";
+import { nodeDeclaredFeatures } from "./node-declared-features.ts";
 
 const exitCodes = { operator: "In", values: [88] };
 const containerWith = (action: string) => ({

@@ -1,6 +1,6 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { mayRestartAll } from "@sagong/api/types";
-import type { FilterPlugin, Refusal } from "../framework/plugin.js";
+import type { FilterPlugin, Refusal } from "../framework/plugin.ts";
 
 const REFUSAL: Refusal = {
   reasons: ["node(s) didn't match Pod's required features"],

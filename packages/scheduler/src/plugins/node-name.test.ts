@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { nodeInfoOf, nodeOf, podOf, refusalBy } from "../testing/cluster-objects.js";
-import { nodeName } from "./node-name.js";
+import { nodeInfoOf, nodeOf, podOf, refusalBy } from "../testing/cluster-objects.ts";
+import { nodeName } from "./node-name.ts";
 
 const node = nodeInfoOf(nodeOf("a"));
 

@@ -1,4 +1,4 @@
-import type { FilterPlugin, Refusal } from "../framework/plugin.js";
+import type { FilterPlugin, Refusal } from "../framework/plugin.ts";
 
 const REFUSAL: Refusal = {
   reasons: ["node(s) didn't match the requested node name"],

@@ -1,7 +1,7 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { containerOf, nodeInfoOf, nodeOf, podOf, refusalBy } from "../testing/cluster-objects.js";
-import { nodePorts } from "./node-ports.js";
+import { containerOf, nodeInfoOf, nodeOf, podOf, refusalBy } from "../testing/cluster-objects.ts";
+import { nodePorts } from "./node-ports.ts";
 
 /** Creates a pod from ports like `TCP/127.0.0.1/8080`, as in kube-scheduler's tests. */
 function pod(name: string, ...ports: string[]): Pod {

@@ -1,5 +1,5 @@
-import { portsConflict } from "../framework/host-ports.js";
-import type { NodeLocalFilterPlugin, Refusal } from "../framework/plugin.js";
+import { portsConflict } from "../framework/host-ports.ts";
+import type { NodeLocalFilterPlugin, Refusal } from "../framework/plugin.ts";
 
 const REFUSAL: Refusal = {
   reasons: ["node(s) didn't have free ports for the requested pod ports"],

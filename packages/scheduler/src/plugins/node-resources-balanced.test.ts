@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { nodeInfoOf, nodeOf, podOf, scorerBy } from "../testing/cluster-objects.js";
-import { nodeResourcesBalanced } from "./node-resources-balanced.js";
+import { nodeInfoOf, nodeOf, podOf, scorerBy } from "../testing/cluster-objects.ts";
+import { nodeResourcesBalanced } from "./node-resources-balanced.ts";
 
 type Texts = Readonly<Record<string, string>>;
 

@@ -1,6 +1,6 @@
-import type { Amounts } from "../framework/amounts.js";
-import { type CandidateNode, MAX_SCORE, type ScorePlugin } from "../framework/plugin.js";
-import { isScalar } from "./allocation-score.js";
+import type { Amounts } from "../framework/amounts.ts";
+import { type CandidateNode, MAX_SCORE, type ScorePlugin } from "../framework/plugin.ts";
+import { isScalar } from "./allocation-score.ts";
 
 const BALANCED = ["cpu", "memory"] as const;
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { CandidateNode, Refusal } from "../framework/plugin.js";
-import { nodeInfoOf, nodeOf, podOf, refusalBy, scorerBy } from "../testing/cluster-objects.js";
-import { nodeResourcesFit } from "./node-resources-fit.js";
+import type { CandidateNode, Refusal } from "../framework/plugin.ts";
+import { nodeInfoOf, nodeOf, podOf, refusalBy, scorerBy } from "../testing/cluster-objects.ts";
+import { nodeResourcesFit } from "./node-resources-fit.ts";
 
 type Texts = Readonly<Record<string, string>>;
 

@@ -2,16 +2,16 @@
  * Checks that a node has enough free resources for the pod, and prefers nodes with a low
  * utilization.
  */
-import { type Amounts, amountsOf } from "../framework/amounts.js";
+import { type Amounts, amountsOf } from "../framework/amounts.ts";
 import {
   type CandidateNode,
   type FilterPlugin,
   MAX_SCORE,
   type Refusal,
   type ScorePlugin,
-} from "../framework/plugin.js";
-import { type PodInfo, priorityOf } from "../framework/pod-info.js";
-import { classOfResource, extendedResourcesOf } from "./dynamic-resources/extended-resources.js";
+} from "../framework/plugin.ts";
+import { type PodInfo, priorityOf } from "../framework/pod-info.ts";
+import { classOfResource, extendedResourcesOf } from "./dynamic-resources/extended-resources.ts";
 
 const SCORED = ["cpu", "memory"] as const;
 

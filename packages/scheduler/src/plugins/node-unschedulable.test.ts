@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { nodeInfoOf, nodeOf, podOf, refusalBy } from "../testing/cluster-objects.js";
-import { nodeUnschedulable } from "./node-unschedulable.js";
+import { nodeInfoOf, nodeOf, podOf, refusalBy } from "../testing/cluster-objects.ts";
+import { nodeUnschedulable } from "./node-unschedulable.ts";
 
 const cordoned = nodeInfoOf(nodeOf("a", { spec: { unschedulable: true } }));
 

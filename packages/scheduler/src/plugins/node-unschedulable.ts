@@ -1,6 +1,6 @@
 import { tolerates } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
-import type { FilterPlugin, Refusal } from "../framework/plugin.js";
+import type { FilterPlugin, Refusal } from "../framework/plugin.ts";
 
 const TAINT = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
 const REFUSAL: Refusal = { reasons: ["node(s) were unschedulable"], resolvable: false };

@@ -1,8 +1,8 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { nodeInfoOf, nodeOf, refusalBy } from "../testing/cluster-objects.js";
-import { claimOf, clusterWith, podWith, storageOf, volumeFor } from "../testing/storage.js";
-import { nodeVolumeLimits } from "./node-volume-limits.js";
+import { nodeInfoOf, nodeOf, refusalBy } from "../testing/cluster-objects.ts";
+import { claimOf, clusterWith, podWith, storageOf, volumeFor } from "../testing/storage.ts";
+import { nodeVolumeLimits } from "./node-volume-limits.ts";
 
 const DRIVER = "disks.example.com";
 const FULL = "node(s) exceed max volume count";

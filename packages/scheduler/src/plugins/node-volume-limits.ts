@@ -6,8 +6,8 @@
 import type { PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { CSINode } from "@sagong/api/gen/storage-v1";
 import { classNameOf, volumeClaimNames } from "@sagong/api/types";
-import type { StorageView } from "../framework/cluster-view.js";
-import type { FilterPlugin, Refusal } from "../framework/plugin.js";
+import type { StorageView } from "../framework/cluster-view.ts";
+import type { FilterPlugin, Refusal } from "../framework/plugin.ts";
 
 const FULL: Refusal = { reasons: ["node(s) exceed max volume count"], resolvable: true };
 

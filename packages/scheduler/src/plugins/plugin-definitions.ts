@@ -4,20 +4,20 @@
  * here.
  */
 import type { NodeAffinity, TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
-import type { FilterPlugin, PreemptionLimits, ScorePlugin } from "../framework/plugin.js";
-import { dynamicResources } from "./dynamic-resources/dynamic-resources.js";
-import { imageLocality } from "./image-locality.js";
-import { interPodAffinity } from "./inter-pod-affinity.js";
-import { nodeAffinity } from "./node-affinity.js";
-import { nodeDeclaredFeatures } from "./node-declared-features.js";
-import { nodeName } from "./node-name.js";
-import { nodePorts } from "./node-ports.js";
-import { balancedAllocationFor, nodeResourcesBalanced } from "./node-resources-balanced.js";
-import { nodeResourcesFit } from "./node-resources-fit.js";
-import { nodeUnschedulable } from "./node-unschedulable.js";
-import { nodeVolumeLimits } from "./node-volume-limits.js";
-import { podTopologySpread } from "./pod-topology-spread/pod-topology-spread.js";
-import { taintToleration } from "./taint-toleration.js";
+import type { FilterPlugin, PreemptionLimits, ScorePlugin } from "../framework/plugin.ts";
+import { dynamicResources } from "./dynamic-resources/dynamic-resources.ts";
+import { imageLocality } from "./image-locality.ts";
+import { interPodAffinity } from "./inter-pod-affinity.ts";
+import { nodeAffinity } from "./node-affinity.ts";
+import { nodeDeclaredFeatures } from "./node-declared-features.ts";
+import { nodeName } from "./node-name.ts";
+import { nodePorts } from "./node-ports.ts";
+import { balancedAllocationFor, nodeResourcesBalanced } from "./node-resources-balanced.ts";
+import { nodeResourcesFit } from "./node-resources-fit.ts";
+import { nodeUnschedulable } from "./node-unschedulable.ts";
+import { nodeVolumeLimits } from "./node-volume-limits.ts";
+import { podTopologySpread } from "./pod-topology-spread/pod-topology-spread.ts";
+import { taintToleration } from "./taint-toleration.ts";
 import {
   configuredNodeAffinity,
   configuredPodAffinity,
@@ -25,10 +25,10 @@ import {
   configuredTopologySpread,
   type FitSettings,
   type PodAffinitySettings,
-} from "./configured-plugins.js";
-import { volumeBinding } from "./volume-binding/volume-binding.js";
-import { volumeRestrictions } from "./volume-restrictions.js";
-import { volumeZone } from "./volume-zone.js";
+} from "./configured-plugins.ts";
+import { volumeBinding } from "./volume-binding/volume-binding.ts";
+import { volumeRestrictions } from "./volume-restrictions.ts";
+import { volumeZone } from "./volume-zone.ts";
 
 /** Settings from the configuration. The defaults are the same as in kube-scheduler. */
 export interface PluginSettings {

@@ -1,8 +1,8 @@
 import type { Taint, Toleration } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { nodeInfoOf, nodeOf, podOf, refusalBy, scorerBy } from "../testing/cluster-objects.js";
-import type { CandidateNode } from "../framework/plugin.js";
-import { taintToleration } from "./taint-toleration.js";
+import { nodeInfoOf, nodeOf, podOf, refusalBy, scorerBy } from "../testing/cluster-objects.ts";
+import type { CandidateNode } from "../framework/plugin.ts";
+import { taintToleration } from "./taint-toleration.ts";
 
 const nodeWithTaints = (...taints: Taint[]): CandidateNode =>
   nodeInfoOf(nodeOf("a", { spec: { taints } }));

@@ -6,7 +6,7 @@ import {
   normalizeByMax,
   type Refusal,
   type ScorePlugin,
-} from "../framework/plugin.js";
+} from "../framework/plugin.ts";
 
 const REFUSAL: Refusal = { reasons: ["node(s) had untolerated taint(s)"], resolvable: false };
 

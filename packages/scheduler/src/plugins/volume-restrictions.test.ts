@@ -1,8 +1,8 @@
 import type { Volume } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { nodeInfoOf, nodeOf, podInfo, refusalBy } from "../testing/cluster-objects.js";
-import { claimOf, clusterWith, podWith, podWithVolumes, storageOf } from "../testing/storage.js";
-import { volumeRestrictions } from "./volume-restrictions.js";
+import { nodeInfoOf, nodeOf, podInfo, refusalBy } from "../testing/cluster-objects.ts";
+import { claimOf, clusterWith, podWith, podWithVolumes, storageOf } from "../testing/storage.ts";
+import { volumeRestrictions } from "./volume-restrictions.ts";
 
 const DISK = "node(s) had no available disk";
 

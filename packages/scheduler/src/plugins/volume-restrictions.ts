@@ -3,10 +3,10 @@
  * ReadWriteOncePod, and disks that cannot be attached twice (kube-scheduler's VolumeRestrictions).
  */
 import type { Pod, Volume } from "@sagong/api/gen/core-v1";
-import type { ClusterView } from "../framework/cluster-view.js";
-import type { FilterPlugin, Refusal } from "../framework/plugin.js";
-import type { PodInfo } from "../framework/pod-info.js";
-import { claimsOf } from "./volume-binding/volume-binding.js";
+import type { ClusterView } from "../framework/cluster-view.ts";
+import type { FilterPlugin, Refusal } from "../framework/plugin.ts";
+import type { PodInfo } from "../framework/pod-info.ts";
+import { claimsOf } from "./volume-binding/volume-binding.ts";
 
 const DISK_TAKEN: Refusal = { reasons: ["node(s) had no available disk"], resolvable: true };
 const CLAIM_TAKEN: Refusal = {

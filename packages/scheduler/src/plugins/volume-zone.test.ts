@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { nodeInfoOf, nodeOf, refusalBy } from "../testing/cluster-objects.js";
-import { claimOf, clusterWith, podWith, storageOf, volumeFor } from "../testing/storage.js";
-import { volumeZone } from "./volume-zone.js";
+import { nodeInfoOf, nodeOf, refusalBy } from "../testing/cluster-objects.ts";
+import { claimOf, clusterWith, podWith, storageOf, volumeFor } from "../testing/storage.ts";
+import { volumeZone } from "./volume-zone.ts";
 
 const ZONE = "topology.kubernetes.io/zone";
 const OLD_ZONE = "failure-domain.beta.kubernetes.io/zone";

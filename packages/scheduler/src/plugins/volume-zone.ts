@@ -4,8 +4,8 @@
  * checks.
  */
 import type { Node, PersistentVolume } from "@sagong/api/gen/core-v1";
-import type { FilterPlugin, Refusal } from "../framework/plugin.js";
-import { claimsOf } from "./volume-binding/volume-binding.js";
+import type { FilterPlugin, Refusal } from "../framework/plugin.ts";
+import { claimsOf } from "./volume-binding/volume-binding.ts";
 
 const ELSEWHERE: Refusal = {
   reasons: ["node(s) had no available volume zone"],

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { KeyedHeap } from "./keyed-heap.js";
+import { KeyedHeap } from "./keyed-heap.ts";
 
 const KEYS = Array.from({ length: 30 }, (_, i) => `key-${i}`);
 const step = fc.record({

@@ -1,11 +1,11 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
 import { beforeEach, describe, expect, it } from "vitest";
-import type { ClusterEvent } from "../framework/cluster-event.js";
-import { podKey } from "../framework/pod-info.js";
-import { podOf } from "../testing/cluster-objects.js";
-import { SchedulingQueue } from "./scheduling-queue.js";
-import type { RefusingPlugin } from "./unschedulable-pods.js";
+import type { ClusterEvent } from "../framework/cluster-event.ts";
+import { podKey } from "../framework/pod-info.ts";
+import { podOf } from "../testing/cluster-objects.ts";
+import { SchedulingQueue } from "./scheduling-queue.ts";
+import type { RefusingPlugin } from "./unschedulable-pods.ts";
 
 const refuser = (...helpedBy: ClusterEvent[]): readonly RefusingPlugin[] => [
   { name: "Test", helpedBy },

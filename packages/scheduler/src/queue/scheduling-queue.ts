@@ -19,10 +19,10 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { claimNameOf } from "@sagong/api/types";
 import { backoffMs, type BackoffPolicy, type Clock, type Timer } from "@sagong/base";
-import type { ClusterChange, ClusterEvent } from "../framework/cluster-event.js";
-import { podInfoOf, podKey, priorityOf } from "../framework/pod-info.js";
-import { KeyedHeap } from "./keyed-heap.js";
-import { type RefusingPlugin, UnschedulablePods } from "./unschedulable-pods.js";
+import type { ClusterChange, ClusterEvent } from "../framework/cluster-event.ts";
+import { podInfoOf, podKey, priorityOf } from "../framework/pod-info.ts";
+import { KeyedHeap } from "./keyed-heap.ts";
+import { type RefusingPlugin, UnschedulablePods } from "./unschedulable-pods.ts";
 
 export type QueueState = "gated" | "active" | "trying" | "backoff" | "failed" | "unschedulable";
 

@@ -1,10 +1,10 @@
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
-import type { ClusterChange } from "../framework/cluster-event.js";
-import { DEFAULT_PLUGINS } from "../plugins/default-plugins.js";
-import { nodeInfoOf, nodeOf, podInfo, podOf, type PodOptions } from "../testing/cluster-objects.js";
-import { type RefusingPlugin, UnschedulablePods } from "./unschedulable-pods.js";
+import type { ClusterChange } from "../framework/cluster-event.ts";
+import { DEFAULT_PLUGINS } from "../plugins/default-plugins.ts";
+import { nodeInfoOf, nodeOf, podInfo, podOf, type PodOptions } from "../testing/cluster-objects.ts";
+import { type RefusingPlugin, UnschedulablePods } from "./unschedulable-pods.ts";
 
 const HOST = "kubernetes.io/hostname";
 const web = { app: "web" };

@@ -4,8 +4,8 @@
  * that no pod waits for cost nothing. Pure.
  */
 import { pushAll } from "@sagong/base";
-import type { ClusterChange, ClusterEvent } from "../framework/cluster-event.js";
-import { type PodInfo, priorityOf } from "../framework/pod-info.js";
+import type { ClusterChange, ClusterEvent } from "../framework/cluster-event.ts";
+import { type PodInfo, priorityOf } from "../framework/pod-info.ts";
 
 /** A plugin that has refused a pod and knows which events may help it. */
 export interface RefusingPlugin {

@@ -4,17 +4,17 @@
  */
 import type { Stored } from "@sagong/api";
 import type { Container, Node, NodeSpec, Pod, PodSpec } from "@sagong/api/gen/core-v1";
-import { ClusterCache } from "../framework/cluster-cache.js";
-import type { ClusterView } from "../framework/cluster-view.js";
-import { NodeInfo } from "../framework/node-info.js";
+import { ClusterCache } from "../framework/cluster-cache.ts";
+import type { ClusterView } from "../framework/cluster-view.ts";
+import { NodeInfo } from "../framework/node-info.ts";
 import type {
   CandidateNode,
   FilterPlugin,
   NodeScorer,
   Refusal,
   ScorePlugin,
-} from "../framework/plugin.js";
-import { type PodInfo, podInfoOf } from "../framework/pod-info.js";
+} from "../framework/plugin.ts";
+import { type PodInfo, podInfoOf } from "../framework/pod-info.ts";
 
 type Texts = Readonly<Record<string, string>>;
 

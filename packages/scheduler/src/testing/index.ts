@@ -1,2 +1,2 @@
 /** Objects for tests. */
-export { nodeOf, type NodeOptions, podOf } from "./cluster-objects.js";
+export { nodeOf, type NodeOptions, podOf } from "./cluster-objects.ts";

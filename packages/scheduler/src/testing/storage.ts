@@ -1,10 +1,10 @@
 /** Creates claims, volumes and related objects for tests of the storage plugins. */
 import type { Stored } from "@sagong/api";
 import type { PersistentVolume, PersistentVolumeClaim, Pod, Volume } from "@sagong/api/gen/core-v1";
-import type { ClusterCache } from "../framework/cluster-cache.js";
-import { NO_STORAGE, type StorageView } from "../framework/cluster-view.js";
-import type { CandidateNode } from "../framework/plugin.js";
-import { clusterOf, podOf } from "./cluster-objects.js";
+import type { ClusterCache } from "../framework/cluster-cache.ts";
+import { NO_STORAGE, type StorageView } from "../framework/cluster-view.ts";
+import type { CandidateNode } from "../framework/plugin.ts";
+import { clusterOf, podOf } from "./cluster-objects.ts";
 
 /** Creates a claim. It is bound to the volume `pv-of-NAME` if that volume exists. */
 export function claimOf(

@@ -34,7 +34,7 @@ import type { ComponentDependencies } from "@sagong/client/controller";
 import { ConnectionError, type RestRequest } from "@sagong/client/rest";
 import { removeMachine } from "@sagong/orchestrator/parts";
 import { runScheduler } from "@sagong/scheduler";
-import { repositoryRoot } from "../../../support/repository-root.js";
+import { repositoryRoot } from "../../../support/repository-root.ts";
 import {
   type Answer,
   type CommandOptions,
@@ -42,11 +42,11 @@ import {
   type ProjectParts,
   SERVERS,
   type World,
-} from "../world.js";
-import { Platform } from "./platform.js";
-import { buildah, publishImage, REGISTRY, Restic } from "./programs.js";
-import { restoreVolumes } from "./restore-cluster.js";
-import { MemoryServer, writeHookPrograms } from "./server.js";
+} from "../world.ts";
+import { Platform } from "./platform.ts";
+import { buildah, publishImage, REGISTRY, Restic } from "./programs.ts";
+import { restoreVolumes } from "./restore-cluster.ts";
+import { MemoryServer, writeHookPrograms } from "./server.ts";
 
 const KUBECONFIG = ".sagong-deploy/kubeconfig";
 const ACCESS = JSON.stringify({

@@ -4,9 +4,9 @@ import { basename, dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import type { Clock } from "@sagong/base";
 import { digestOf, TAR_END, tarHeader, tarPadding } from "@sagong/node/images";
-import { NO_DUMP } from "../promises.js";
-import { type Backup, ROW } from "../world.js";
-import type { Program } from "./platform.js";
+import { NO_DUMP } from "../promises.ts";
+import { type Backup, ROW } from "../world.ts";
+import type { Program } from "./platform.ts";
 
 interface Snapshot {
   readonly id: string;

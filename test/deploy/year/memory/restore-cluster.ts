@@ -4,7 +4,7 @@ import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { loadSchema } from "@sagong/api/load-schema";
 import { ObjectCodec, STORE_ROOT } from "@sagong/apiserver/storage";
 import type { StoreContents } from "@sagong/kv/backup";
-import { repositoryRoot } from "../../../support/repository-root.js";
+import { repositoryRoot } from "../../../support/repository-root.ts";
 
 type FolderOfNode = (name: string) => string | undefined;
 interface OwnVolumes {

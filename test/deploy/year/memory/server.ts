@@ -24,8 +24,8 @@ import {
   VolumeBackups,
   VolumeError,
 } from "@sagong/node/testing";
-import { type Container, type Database, ROW } from "../world.js";
-import { DUMP_HEADING } from "./programs.js";
+import { type Container, type Database, ROW } from "../world.ts";
+import { DUMP_HEADING } from "./programs.ts";
 
 export interface ServerDependencies extends ComponentDependencies {
   /** Returns the version in an image. Undefined if no server has the image. */

@@ -1,14 +1,14 @@
 /** All faults for runs with real processes. */
-import { CLOCK_FAULTS } from "./clock-faults.js";
-import { DISK_FAULTS } from "./disk-faults.js";
-import type { ChaosFault } from "./fault.js";
-import { faultName } from "./fault.js";
-import { NETWORK_FAULTS } from "./network-faults.js";
-import { NOT_COVERED } from "./not-covered.js";
-import { PROCESS_FAULTS } from "./process-faults.js";
-import { PROGRESS_FAULTS } from "./progress-faults.js";
-import { SERVICE_FAULTS } from "./service-faults.js";
-import { VERSION_FAULTS } from "./version-faults.js";
+import { CLOCK_FAULTS } from "./clock-faults.ts";
+import { DISK_FAULTS } from "./disk-faults.ts";
+import type { ChaosFault } from "./fault.ts";
+import { faultName } from "./fault.ts";
+import { NETWORK_FAULTS } from "./network-faults.ts";
+import { NOT_COVERED } from "./not-covered.ts";
+import { PROCESS_FAULTS } from "./process-faults.ts";
+import { PROGRESS_FAULTS } from "./progress-faults.ts";
+import { SERVICE_FAULTS } from "./service-faults.ts";
+import { VERSION_FAULTS } from "./version-faults.ts";
 
 export const CATALOGUE: readonly ChaosFault[] = [
   ...PROCESS_FAULTS,

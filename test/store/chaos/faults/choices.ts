@@ -1,8 +1,8 @@
 /** Random choice of the members that a fault strikes. */
 import { type Random, randomBelow } from "@sagong/base";
-import { pick } from "../../../support/pick.js";
-import type { ChaosMember } from "../member.js";
-import type { FaultContext } from "./fault.js";
+import { pick } from "../../../support/pick.ts";
+import type { ChaosMember } from "../member.ts";
+import type { FaultContext } from "./fault.ts";
 
 /** Returns the items in random order (Fisher and Yates). */
 export function shuffle<T>(random: Random, items: readonly T[]): T[] {

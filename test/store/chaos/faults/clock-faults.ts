@@ -4,9 +4,9 @@
  * changes that clock. Therefore these faults must have no visible effect.
  */
 import { randomBelow } from "@sagong/base";
-import type { ChaosMember } from "../member.js";
-import { pickMember } from "./choices.js";
-import type { ChaosFault, FaultContext } from "./fault.js";
+import type { ChaosMember } from "../member.ts";
+import { pickMember } from "./choices.ts";
+import type { ChaosFault, FaultContext } from "./fault.ts";
 
 const NS_PER_MS = 1_000_000;
 const SECOND_MS = 1000;

@@ -1,7 +1,7 @@
 import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { Deck } from "./deck.js";
-import type { ChaosFault } from "./fault.js";
+import { Deck } from "./deck.ts";
+import type { ChaosFault } from "./fault.ts";
 
 function fault(name: string, isAlone: boolean): ChaosFault {
   return { group: "process", name, isAlone, strike: async () => {} };

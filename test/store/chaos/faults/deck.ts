@@ -3,8 +3,8 @@
  * contains all of them.
  */
 import { type Random, randomBelow } from "@sagong/base";
-import { shuffle } from "./choices.js";
-import type { ChaosFault } from "./fault.js";
+import { shuffle } from "./choices.ts";
+import type { ChaosFault } from "./fault.ts";
 
 /** Percentage of faults that strike together with a second one. */
 const COMPANY_PERCENT = 25;

@@ -6,10 +6,10 @@
  * bits, and file names that are lost with the power. The simulator's disk covers them.
  */
 import { errorText, randomBelow } from "@sagong/base";
-import type { ChaosMember } from "../member.js";
-import { EIO, type Switch } from "../surroundings/surroundings.js";
-import { pickMajority, pickFollower, pickMember } from "./choices.js";
-import type { ChaosFault, FaultContext } from "./fault.js";
+import type { ChaosMember } from "../member.ts";
+import { EIO, type Switch } from "../surroundings/surroundings.ts";
+import { pickMajority, pickFollower, pickMember } from "./choices.ts";
+import type { ChaosFault, FaultContext } from "./fault.ts";
 
 const BAD_MS = [1_500, 4_000] as const;
 const US_PER_MS = 1000;

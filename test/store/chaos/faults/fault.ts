@@ -1,8 +1,8 @@
 /** Definition of a fault, and the parameters that it gets. */
 import type { Random } from "@sagong/base";
-import type { ChaosCluster } from "../cluster.js";
+import type { ChaosCluster } from "../cluster.ts";
 import type { TrafficSurges } from "@sagong/robustness";
-import type { ChaosMember } from "../member.js";
+import type { ChaosMember } from "../member.ts";
 
 /** One fault of the fault matrix, for real processes. */
 export interface ChaosFault {

@@ -7,10 +7,10 @@
  * messages.
  */
 import { randomBelow } from "@sagong/base";
-import type { ChaosMember } from "../member.js";
-import { CLIENTS, type LinkEnd } from "../network.js";
-import { pickFollower, pickMember, shuffle } from "./choices.js";
-import type { ChaosFault, FaultContext } from "./fault.js";
+import type { ChaosMember } from "../member.ts";
+import { CLIENTS, type LinkEnd } from "../network.ts";
+import { pickFollower, pickMember, shuffle } from "./choices.ts";
+import type { ChaosFault, FaultContext } from "./fault.ts";
 
 type Link = readonly [from: LinkEnd, to: LinkEnd];
 

@@ -1,7 +1,7 @@
 /**
  * The faults of the fault matrix that are not covered with real processes, each with the reason.
  */
-import type { FaultGroup } from "./fault.js";
+import type { FaultGroup } from "./fault.ts";
 
 export interface UncoveredFault {
   readonly group: FaultGroup | "membership" | "snapshot";

@@ -1,9 +1,9 @@
 /** Processes that die, are paused, or run very slowly. */
 import { randomBelow } from "@sagong/base";
-import type { ChaosMember } from "../member.js";
-import { pick } from "../../../support/pick.js";
-import { pickMajority, pickFollower, pickMember, shuffle } from "./choices.js";
-import type { ChaosFault, FaultContext } from "./fault.js";
+import type { ChaosMember } from "../member.ts";
+import { pick } from "../../../support/pick.ts";
+import { pickMajority, pickFollower, pickMember, shuffle } from "./choices.ts";
+import type { ChaosFault, FaultContext } from "./fault.ts";
 
 /** More than twice the usual election timeout, so that a paused leader has been replaced. */
 const LONG_PAUSE_MS = [2_500, 5_000] as const;

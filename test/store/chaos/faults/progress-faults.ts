@@ -2,9 +2,9 @@
  * Faults of the leader alone. The other members are a healthy majority, so they must acknowledge
  * writes while the fault lasts (`FaultContext.othersWrite`).
  */
-import { retryUntil } from "../../../support/until.js";
-import type { ChaosMember } from "../member.js";
-import type { ChaosFault, FaultContext } from "./fault.js";
+import { retryUntil } from "../../../support/until.ts";
+import type { ChaosMember } from "../member.ts";
+import type { ChaosFault, FaultContext } from "./fault.ts";
 
 /** Longer than any run waits. */
 const HANG_US = 3_600_000_000;

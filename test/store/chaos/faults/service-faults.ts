@@ -3,7 +3,7 @@
  * have ended.
  */
 import { randomBelow } from "@sagong/base";
-import type { ChaosFault } from "./fault.js";
+import type { ChaosFault } from "./fault.ts";
 
 const LASTS_MS = 4_000;
 const WATCHERS = 500;

@@ -1,9 +1,9 @@
 /** Operations on a running cluster: restarts and changed flags. */
 import { errorText } from "@sagong/base";
-import type { Flags } from "../../../support/store-process.js";
-import { pick } from "../../../support/pick.js";
-import { shuffle } from "./choices.js";
-import type { ChaosFault, FaultContext } from "./fault.js";
+import type { Flags } from "../../../support/store-process.ts";
+import { pick } from "../../../support/pick.ts";
+import { shuffle } from "./choices.ts";
+import type { ChaosFault, FaultContext } from "./fault.ts";
 
 /** Flags that may differ between the members of a cluster. */
 const CHANGES: readonly Flags[] = [

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { basename, join } from "node:path";
-import { repositoryRoot } from "../../../support/repository-root.js";
+import { repositoryRoot } from "../../../support/repository-root.ts";
 
 /**
  * Compiles a C file of the repository into `folder`, and returns the result's path. Throws with the

@@ -5,8 +5,8 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Random, randomBelow } from "@sagong/base";
-import type { SystemFaultControl } from "./surroundings.js";
-import { type UnsyncedFile, unsyncedFiles, withoutUnsynced } from "./unsynced-writes.js";
+import type { SystemFaultControl } from "./surroundings.ts";
+import { type UnsyncedFile, unsyncedFiles, withoutUnsynced } from "./unsynced-writes.ts";
 
 export interface PowerLoss {
   readonly files: number;

@@ -11,11 +11,11 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { repositoryRoot } from "../../../support/repository-root.js";
-import { run } from "../../../support/tools.js";
-import { isChaosPossible } from "../requirements.js";
-import { buildFaultLibrary, EIO, SystemFaultControl } from "./surroundings.js";
-import { unsyncedFiles } from "./unsynced-writes.js";
+import { repositoryRoot } from "../../../support/repository-root.ts";
+import { run } from "../../../support/tools.ts";
+import { isChaosPossible } from "../requirements.ts";
+import { buildFaultLibrary, EIO, SystemFaultControl } from "./surroundings.ts";
+import { unsyncedFiles } from "./unsynced-writes.ts";
 
 const HOUR_NS = 3600 * 1_000_000_000;
 const isPossible = isChaosPossible();

@@ -6,8 +6,8 @@
 import { closeSync, openSync, readFileSync, truncateSync, writeFileSync, writeSync } from "node:fs";
 import { constants } from "node:os";
 import { join } from "node:path";
-import { compileC } from "./compile-c.js";
-import { completeBytes } from "./unsynced-writes.js";
+import { compileC } from "./compile-c.ts";
+import { completeBytes } from "./unsynced-writes.ts";
 
 /** The 64-bit fields of `struct control`, in the same order. */
 const SWITCHES = [

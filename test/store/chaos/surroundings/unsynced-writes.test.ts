@@ -1,7 +1,7 @@
 import { randomBelow, seededRandom } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { unsyncedFiles, withoutUnsynced } from "./unsynced-writes.js";
+import { unsyncedFiles, withoutUnsynced } from "./unsynced-writes.ts";
 
 const INODE = 7n;
 const RECORD_BYTES = 48;

@@ -1,7 +1,7 @@
 /** Known bugs of etcd in requests while an alarm is on. */
 import { AlarmType, KvService, type TxnRequest } from "@sagong/kv/testing";
-import { differingParts } from "../step.js";
-import { type KnownBug, DENIED, NO_USER } from "./known-bug.js";
+import { differingParts } from "../step.ts";
+import { type KnownBug, DENIED, NO_USER } from "./known-bug.ts";
 
 export const ALARM_BUGS: readonly KnownBug[] = [
   {

@@ -7,8 +7,8 @@ import {
   KvService,
   MaintenanceService,
 } from "@sagong/kv/testing";
-import { differingParts, isObjectOrArray, valueText } from "../step.js";
-import { type KnownBug, DENIED, NO_USER } from "./known-bug.js";
+import { differingParts, isObjectOrArray, valueText } from "../step.ts";
+import { type KnownBug, DENIED, NO_USER } from "./known-bug.ts";
 
 const BAD_TOKEN = "16 etcdserver: invalid auth token";
 

@@ -1,8 +1,8 @@
 /** Known bugs of etcd in transactions, locks and elections. */
 import { KvService } from "@sagong/kv/testing";
-import { type Contest, CONTEST_PATH, STAYS_QUEUED } from "../contest.js";
-import { differingParts, isObjectOrArray } from "../step.js";
-import { type KnownBug, COMPACTED } from "./known-bug.js";
+import { type Contest, CONTEST_PATH, STAYS_QUEUED } from "../contest.ts";
+import { differingParts, isObjectOrArray } from "../step.ts";
+import { type KnownBug, COMPACTED } from "./known-bug.ts";
 
 const FUTURE = "11 etcdserver: mvcc: required revision is a future revision";
 

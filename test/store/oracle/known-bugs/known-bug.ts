@@ -1,6 +1,6 @@
 /** The type of a known bug, and answers that several kinds of known bugs match. */
-import type { AlarmHistory } from "../alarm-history.js";
-import type { RequestStep } from "../step.js";
+import type { AlarmHistory } from "../alarm-history.ts";
+import type { RequestStep } from "../step.ts";
 
 export interface AnsweredStep {
   /** The step that was answered; undefined for the events of watches and for whole states. */

@@ -14,12 +14,12 @@ import {
 import { EventType, type RequestOp } from "@sagong/kv/client";
 import type { MethodDescriptor } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import { AlarmHistory } from "../alarm-history.js";
-import { type Contest, contestStep } from "../contest.js";
-import type { AnsweredStep } from "./known-bug.js";
-import { knownBugOf } from "./known-bugs.js";
-import { observeStep } from "../observe.js";
-import { callStep } from "../step.js";
+import { AlarmHistory } from "../alarm-history.ts";
+import { type Contest, contestStep } from "../contest.ts";
+import type { AnsweredStep } from "./known-bug.ts";
+import { knownBugOf } from "./known-bugs.ts";
+import { observeStep } from "../observe.ts";
+import { callStep } from "../step.ts";
 
 const MINOR = 5;
 const CORRUPT = "15 etcdserver: corrupt cluster";

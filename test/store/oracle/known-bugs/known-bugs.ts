@@ -3,13 +3,13 @@
  * servers may have different states afterwards, the program ends there. Each name describes etcd's
  * behaviour, and `goneIn` is the release that fixed it.
  */
-import { ALARM_BUGS } from "./alarm-bugs.js";
-import { AUTH_BUGS } from "./auth-bugs.js";
-import { KEY_BUGS } from "./key-bugs.js";
-import { MAINTENANCE_BUGS } from "./maintenance-bugs.js";
-import { MEMBER_BUGS } from "./member-bugs.js";
-import { WATCH_BUGS } from "./watch-bugs.js";
-import type { AnsweredStep, KnownBug } from "./known-bug.js";
+import { ALARM_BUGS } from "./alarm-bugs.ts";
+import { AUTH_BUGS } from "./auth-bugs.ts";
+import { KEY_BUGS } from "./key-bugs.ts";
+import { MAINTENANCE_BUGS } from "./maintenance-bugs.ts";
+import { MEMBER_BUGS } from "./member-bugs.ts";
+import { WATCH_BUGS } from "./watch-bugs.ts";
+import type { AnsweredStep, KnownBug } from "./known-bug.ts";
 
 /** The first bug that fits is counted. */
 const KNOWN_BUGS: readonly KnownBug[] = [

@@ -1,8 +1,8 @@
 /** Known bugs of etcd in hashes, downgrades and missing methods. */
 import { type HashKVRequest, MaintenanceService } from "@sagong/kv/testing";
 import { isDeepStrictEqual } from "node:util";
-import { differingParts, isObjectOrArray } from "../step.js";
-import { type KnownBug, COMPACTED } from "./known-bug.js";
+import { differingParts, isObjectOrArray } from "../step.ts";
+import { type KnownBug, COMPACTED } from "./known-bug.ts";
 
 export const MAINTENANCE_BUGS: readonly KnownBug[] = [
   {

@@ -1,7 +1,7 @@
 /** Known bugs of etcd in changes of members. */
 import { ClusterService, type Member, type MemberUpdateRequest } from "@sagong/kv/testing";
-import { differingParts } from "../step.js";
-import type { KnownBug } from "./known-bug.js";
+import { differingParts } from "../step.ts";
+import type { KnownBug } from "./known-bug.ts";
 
 export const MEMBER_BUGS: readonly KnownBug[] = [
   {

@@ -1,9 +1,9 @@
 /** Known bugs of etcd in watches. */
 import { EventType } from "@sagong/kv/client";
 import { isDeepStrictEqual } from "node:util";
-import type { ReadableState } from "../readable-state.js";
-import { differingParts, isObjectOrArray } from "../step.js";
-import type { KnownBug } from "./known-bug.js";
+import type { ReadableState } from "../readable-state.ts";
+import { differingParts, isObjectOrArray } from "../step.ts";
+import type { KnownBug } from "./known-bug.ts";
 
 export const WATCH_BUGS: readonly KnownBug[] = [
   {

@@ -12,7 +12,7 @@ import {
   ObjectValue,
   Optional,
   type Value,
-} from "./values.js";
+} from "./values.ts";
 
 /** `whole.field`. If `whole` is an optional, the result is an optional too. */
 export function fieldOf(whole: Value, field: string): Value {

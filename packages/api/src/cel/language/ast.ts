@@ -1,5 +1,5 @@
 /** The syntax tree of an expression. Macros are already expanded: `all()` and `map()` have become folds. */
-import type { Value } from "./values.js";
+import type { Value } from "./values.ts";
 
 interface SourcePosition {
   /** Offset in the text, for messages. */

@@ -2,11 +2,11 @@
  * Checks literal times, durations, patterns and format strings when the expression is compiled, so
  * that an invalid one is reported at once.
  */
-import type { Expr } from "./ast.js";
-import type { CheckedExpression } from "./checker.js";
-import type { Overload } from "./functions.js";
-import type { SourceError } from "./source-error.js";
-import { CelError, type Value } from "./values.js";
+import type { Expr } from "./ast.ts";
+import type { CheckedExpression } from "./checker.ts";
+import type { Overload } from "./functions.ts";
+import type { SourceError } from "./source-error.ts";
+import { CelError, type Value } from "./values.ts";
 
 /**
  * Functions whose literal argument is checked. Each entry lists the arguments to pass before the

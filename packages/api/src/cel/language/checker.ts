@@ -11,11 +11,11 @@ import type {
   MapExpr,
   Select,
   StructExpr,
-} from "./ast.js";
-import type { Environment } from "./environment.js";
-import type { Overload } from "./functions.js";
-import type { SourceError } from "./source-error.js";
-import { mostGeneral, Substitution } from "./substitution.js";
+} from "./ast.ts";
+import type { Environment } from "./environment.ts";
+import type { Overload } from "./functions.ts";
+import type { SourceError } from "./source-error.ts";
+import { mostGeneral, Substitution } from "./substitution.ts";
 import {
   BOOL,
   type CelType,
@@ -29,9 +29,9 @@ import {
   optionalOf,
   typeOfType,
   typeText,
-} from "./types.js";
-import { typeOf } from "./type-of.js";
-import { TypeValue, type Value } from "./values.js";
+} from "./types.ts";
+import { typeOf } from "./type-of.ts";
+import { TypeValue, type Value } from "./values.ts";
 
 /** The meaning of a name or call in the text. */
 export type Reference =

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { isEqual, indexesOf, union } from "./compare.js";
-import { type CelType, structType } from "./types.js";
-import { ObjectValue, UnorderedList, type Value } from "./values.js";
+import { isEqual, indexesOf, union } from "./compare.ts";
+import { type CelType, structType } from "./types.ts";
+import { ObjectValue, UnorderedList, type Value } from "./values.ts";
 
 const COUNT = 1_000;
 const setOf = (items: readonly Value[]): UnorderedList => UnorderedList.with(items, (item) => item);

@@ -1,5 +1,5 @@
 /** Equality and order of values. Numbers of different types are compared by value. */
-import { hashesOf } from "./hashes.js";
+import { hashesOf } from "./hashes.ts";
 import {
   CelError,
   Duration,
@@ -13,7 +13,7 @@ import {
   Uint,
   UnorderedList,
   type Value,
-} from "./values.js";
+} from "./values.ts";
 
 export function isEqual(a: Value, b: Value): boolean {
   if (a === b) return true;

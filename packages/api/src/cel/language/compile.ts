@@ -1,13 +1,13 @@
 /** Compiles the text of an expression to a program: parse, check, plan. */
-import { check, type CheckedExpression } from "./checker.js";
-import type { Environment } from "./environment.js";
-import { checkLiterals } from "./check-literals.js";
-import { chargeForItems } from "./nested-cost.js";
-import { parse } from "./parser.js";
-import { plan } from "./plan.js";
-import { type Inputs, Run } from "./run.js";
-import { errorsText, ExpressionSyntaxError } from "./source-error.js";
-import type { Value } from "./values.js";
+import { check, type CheckedExpression } from "./checker.ts";
+import type { Environment } from "./environment.ts";
+import { checkLiterals } from "./check-literals.ts";
+import { chargeForItems } from "./nested-cost.ts";
+import { parse } from "./parser.ts";
+import { plan } from "./plan.ts";
+import { type Inputs, Run } from "./run.ts";
+import { errorsText, ExpressionSyntaxError } from "./source-error.ts";
+import type { Value } from "./values.ts";
 
 export interface Program {
   readonly checked: CheckedExpression;

@@ -1,5 +1,5 @@
 /** Nesting depth of an expression. The steps after the parser are recursive, so the depth must be limited. */
-import type { Expr } from "./ast.js";
+import type { Expr } from "./ast.ts";
 
 /** Maximum depth. Each `+` in `a + b + c` adds a level, but chains of `&&` or `||` stay shallow. */
 const MAX_DEPTH = 1_000;

@@ -2,10 +2,10 @@
  * The variables, functions, macros and types that an expression can use. Immutable: `extend()`
  * returns a new environment.
  */
-import type { Overload } from "./functions.js";
-import type { Macro } from "./macros.js";
-import type { CelType } from "./types.js";
-import type { Value } from "./values.js";
+import type { Overload } from "./functions.ts";
+import type { Macro } from "./macros.ts";
+import type { CelType } from "./types.ts";
+import type { Value } from "./values.ts";
 
 export interface Environment {
   readonly variables: ReadonlyMap<string, Variable>;

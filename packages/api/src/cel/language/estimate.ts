@@ -3,13 +3,13 @@
  * (cel-go, checker/cost.go). Nested loops over large lists are then reported when the policy is
  * written, instead of when it runs.
  */
-import type { Call, Expr, FoldExpr, Select } from "./ast.js";
-import type { CheckedExpression } from "./checker.js";
-import type { Environment, Shape } from "./environment.js";
-import type { Extent } from "./functions.js";
-import { STEP_COSTS } from "./plan.js";
-import { unwrapOptionalType, type CelType } from "./types.js";
-import { isList, type Value } from "./values.js";
+import type { Call, Expr, FoldExpr, Select } from "./ast.ts";
+import type { CheckedExpression } from "./checker.ts";
+import type { Environment, Shape } from "./environment.ts";
+import type { Extent } from "./functions.ts";
+import { STEP_COSTS } from "./plan.ts";
+import { unwrapOptionalType, type CelType } from "./types.ts";
+import { isList, type Value } from "./values.ts";
 
 /** Upper bound of all costs: the range of 64 bits. */
 export const MAX_COST: number = 2 ** 64;

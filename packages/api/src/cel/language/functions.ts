@@ -1,6 +1,6 @@
 /** Functions for expressions: parameters, result, and the cost of a call. */
-import { type CelType, parseType, splitTypes } from "./types.js";
-import type { Value } from "./values.js";
+import { type CelType, parseType, splitTypes } from "./types.ts";
+import type { Value } from "./values.ts";
 
 export interface Overload {
   readonly name: string;

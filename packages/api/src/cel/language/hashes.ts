@@ -9,7 +9,7 @@ import {
   Timestamp,
   UnorderedList,
   type Value,
-} from "./values.js";
+} from "./values.ts";
 
 /** Returns one hash per value. Hashes from different calls cannot be compared. */
 export function hashesOf(values: readonly Value[]): readonly number[] {

@@ -1,7 +1,7 @@
 /** Splits the text of an expression into tokens (github.com/google/cel-spec, doc/langdef.md). */
 import { encodeUtf8, pushAll } from "@sagong/base";
-import { ExpressionSyntaxError } from "./source-error.js";
-import { Uint, type Value } from "./values.js";
+import { ExpressionSyntaxError } from "./source-error.ts";
+import { Uint, type Value } from "./values.ts";
 
 export interface Token {
   /** The type of token. For operators and keywords, the text itself. */

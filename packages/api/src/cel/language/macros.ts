@@ -1,7 +1,7 @@
 /** Macros: calls that are expanded before type checking, such as `has(a.b)` and loops over lists and maps. */
-import type { Call, Expr, FoldExpr } from "./ast.js";
-import { ExpressionSyntaxError } from "./source-error.js";
-import type { Value } from "./values.js";
+import type { Call, Expr, FoldExpr } from "./ast.ts";
+import { ExpressionSyntaxError } from "./source-error.ts";
+import type { Value } from "./values.ts";
 
 export interface Macro {
   readonly name: string;

@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { jsonValue } from "../json-values.js";
-import { mutationEnvironment } from "../mutations.js";
-import { compile, type Result } from "./compile.js";
-import { PlainMap } from "./values.js";
+import { jsonValue } from "../json-values.ts";
+import { mutationEnvironment } from "../mutations.ts";
+import { compile, type Result } from "./compile.ts";
+import { PlainMap } from "./values.ts";
 
 const COST_MAX = 100_000;
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, i) => i);

@@ -3,8 +3,8 @@
  * objects at all depths. Kubernetes counts only the outer items. But each `.map(x, [x, x])` doubles
  * the inner items, and `==` or a conversion to JSON visits them all.
  */
-import type { Run } from "./run.js";
-import { isList, MapValue, ObjectValue, Optional, type Value } from "./values.js";
+import type { Run } from "./run.ts";
+import { isList, MapValue, ObjectValue, Optional, type Value } from "./values.ts";
 
 /** This many items in a call's arguments, or in a result, cost nothing. */
 const FREE_ITEMS = 500;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { kubernetesEnvironment } from "../kubernetes-environment.js";
-import { compile } from "./compile.js";
+import { kubernetesEnvironment } from "../kubernetes-environment.ts";
+import { compile } from "./compile.ts";
 
 function resultOf(text: string): unknown {
   const compiled = compile(text, kubernetesEnvironment());

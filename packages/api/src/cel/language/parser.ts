@@ -2,11 +2,11 @@
  * Parses an expression into a tree, by the grammar of github.com/google/cel-spec. A macro is
  * expanded as soon as its arguments are parsed.
  */
-import type { Call, Entry, Expr, ListItem, StructField } from "./ast.js";
-import { isTooDeep } from "./depth.js";
-import { type Token, tokenize } from "./lexer.js";
-import { expandMacro, type Macro } from "./macros.js";
-import { ExpressionSyntaxError } from "./source-error.js";
+import type { Call, Entry, Expr, ListItem, StructField } from "./ast.ts";
+import { isTooDeep } from "./depth.ts";
+import { type Token, tokenize } from "./lexer.ts";
+import { expandMacro, type Macro } from "./macros.ts";
+import { ExpressionSyntaxError } from "./source-error.ts";
 
 /** Limits of the parser, the same as in cel-go. */
 const MAX_DEPTH = 250;

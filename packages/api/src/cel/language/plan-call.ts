@@ -1,11 +1,11 @@
 /**
  * Plans function calls. If the checker could not choose an overload, the run-time values decide.
  */
-import { type Extent, ONE, type Overload } from "./functions.js";
-import { resultCost, chargeForItems } from "./nested-cost.js";
-import type { Step } from "./run.js";
-import { isOfType } from "./type-of.js";
-import { CelError, isList, MapValue, NO_OVERLOAD, Optional, type Value } from "./values.js";
+import { type Extent, ONE, type Overload } from "./functions.ts";
+import { resultCost, chargeForItems } from "./nested-cost.ts";
+import type { Step } from "./run.ts";
+import { isOfType } from "./type-of.ts";
+import { CelError, isList, MapValue, NO_OVERLOAD, Optional, type Value } from "./values.ts";
 
 export function planCall(
   name: string,

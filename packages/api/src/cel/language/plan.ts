@@ -11,13 +11,13 @@ import type {
   MapExpr,
   Select,
   StructExpr,
-} from "./ast.js";
-import type { CheckedExpression } from "./checker.js";
-import type { TypeProvider } from "./environment.js";
-import { planCall } from "./plan-call.js";
-import { fieldOf, hasField, itemAt } from "./access.js";
-import { GROWN } from "./macros.js";
-import type { Step } from "./run.js";
+} from "./ast.ts";
+import type { CheckedExpression } from "./checker.ts";
+import type { TypeProvider } from "./environment.ts";
+import { planCall } from "./plan-call.ts";
+import { fieldOf, hasField, itemAt } from "./access.ts";
+import { GROWN } from "./macros.ts";
+import type { Step } from "./run.ts";
 import {
   CelError,
   isList,
@@ -27,7 +27,7 @@ import {
   Optional,
   PlainMap,
   type Value,
-} from "./values.js";
+} from "./values.ts";
 
 /** Costs of the steps that are not function calls (cel-go, common/cost.go). */
 export const STEP_COSTS = { read: 1, list: 10, map: 30, struct: 40 } as const;

@@ -1,5 +1,5 @@
 /** One evaluation: the values of its variables and the cost so far. */
-import type { Value } from "./values.js";
+import type { Value } from "./values.ts";
 
 /** Variables by name. A getter is called only if the expression reads the variable. */
 export type Inputs = Readonly<Record<string, Value>>;

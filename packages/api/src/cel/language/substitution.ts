@@ -2,8 +2,8 @@
  * Type inference. Tracks what the checker knows about unresolved types, such as the item type of an
  * empty list or a function's type parameters (cel-go, checker/types.go).
  */
-import { ExpressionSyntaxError } from "./source-error.js";
-import { type CelType, DYN, isDyn, isSameType } from "./types.js";
+import { ExpressionSyntaxError } from "./source-error.ts";
+import { type CelType, DYN, isDyn, isSameType } from "./types.ts";
 
 /** Maximum number of visits to parameterized types per expression. */
 const MAX_VISITS = 200_000;

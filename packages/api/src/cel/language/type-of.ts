@@ -20,7 +20,7 @@ import {
   TIMESTAMP,
   TYPE,
   UINT,
-} from "./types.js";
+} from "./types.ts";
 import {
   CelError,
   Duration,
@@ -33,7 +33,7 @@ import {
   TypeValue,
   Uint,
   type Value,
-} from "./values.js";
+} from "./values.ts";
 
 const ANY_LIST = listOf(DYN);
 const ANY_MAP = mapOf(DYN, DYN);

@@ -3,7 +3,7 @@
  * ints are bigints. Every other type has a class here. Errors are values too, because `||`
  * continues after an error.
  */
-import { type CelType, isSameType } from "./types.js";
+import { type CelType, isSameType } from "./types.ts";
 
 export type Value =
   | boolean

@@ -3,11 +3,11 @@
  * `authorizer.group("apps").resource("deployments").check("create").allowed()`
  * (k8s.io/apiserver/pkg/cel/library/authz.go).
  */
-import { dnsLabelError, dnsSubdomainError } from "../../meta/names.js";
-import type { AccessAttributes, User } from "../../user.js";
-import { declareMethod, type Overload } from "../language/functions.js";
-import { type CelType, opaqueType } from "../language/types.js";
-import { CelError, OpaqueValue } from "../language/values.js";
+import { dnsLabelError, dnsSubdomainError } from "../../meta/names.ts";
+import type { AccessAttributes, User } from "../../user.ts";
+import { declareMethod, type Overload } from "../language/functions.ts";
+import { type CelType, opaqueType } from "../language/types.ts";
+import { CelError, OpaqueValue } from "../language/values.ts";
 
 const NAMES = "kubernetes.authorization";
 export const AUTHORIZER_TYPE: CelType = opaqueType(`${NAMES}.Authorizer`);

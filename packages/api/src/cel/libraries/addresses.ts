@@ -8,7 +8,7 @@ import {
   parseIp,
   parseRange,
   rangeHolds,
-} from "../../meta/ip-range.js";
+} from "../../meta/ip-range.ts";
 import {
   type Costs,
   declareFunction,
@@ -17,9 +17,9 @@ import {
   type Overload,
   READS_FIRST,
   traversalCost,
-} from "../language/functions.js";
-import { type CelType, opaqueType } from "../language/types.js";
-import { CelError, OpaqueValue, type Value } from "../language/values.js";
+} from "../language/functions.ts";
+import { type CelType, opaqueType } from "../language/types.ts";
+import { CelError, OpaqueValue, type Value } from "../language/values.ts";
 
 const IP_TYPE = opaqueType("net.IP");
 const CIDR_TYPE = opaqueType("net.CIDR");

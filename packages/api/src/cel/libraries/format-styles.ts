@@ -1,8 +1,8 @@
 /** The styles of `format()`. Kubernetes keeps an older style than CEL's specification. */
 import { decodeUtf8 } from "@sagong/base";
-import { Duration, Timestamp, TypeValue, Uint, type Value } from "../language/values.js";
-import { formatDouble, formatPlainDouble } from "../standard/format-double.js";
-import { durationText, timestampText } from "../standard/times.js";
+import { Duration, Timestamp, TypeValue, Uint, type Value } from "../language/values.ts";
+import { formatDouble, formatPlainDouble } from "../standard/format-double.ts";
+import { durationText, timestampText } from "../standard/times.ts";
 
 export interface FormatStyle {
   /** Formats a value for `%s`. Returns undefined if the value cannot be formatted. */

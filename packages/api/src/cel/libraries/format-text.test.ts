@@ -1,7 +1,7 @@
 import { expect, it, vi } from "vitest";
-import { Timestamp } from "../language/values.js";
-import { KUBERNETES_STYLE } from "./format-styles.js";
-import { formatText } from "./format-text.js";
+import { Timestamp } from "../language/values.ts";
+import { KUBERNETES_STYLE } from "./format-styles.ts";
+import { formatText } from "./format-text.ts";
 
 it("formats a repeated item only once", () => {
   const item = vi.fn<typeof KUBERNETES_STYLE.item>(KUBERNETES_STYLE.item);

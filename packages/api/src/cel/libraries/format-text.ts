@@ -1,10 +1,10 @@
 /** `"%s has %d".format([name, count])` (cel-go, ext/formatting_v2.go). */
 import { compareText, encodeUtf8, toHex } from "@sagong/base";
-import { typeOf } from "../language/type-of.js";
-import { CelError, isList, MapValue, Uint, type Value } from "../language/values.js";
-import { formatPlainDouble } from "../standard/format-double.js";
-import type { FormatStyle } from "./format-styles.js";
-import { MAX_LENGTH, TOO_LONG } from "./text-limit.js";
+import { typeOf } from "../language/type-of.ts";
+import { CelError, isList, MapValue, Uint, type Value } from "../language/values.ts";
+import { formatPlainDouble } from "../standard/format-double.ts";
+import type { FormatStyle } from "./format-styles.ts";
+import { MAX_LENGTH, TOO_LONG } from "./text-limit.ts";
 
 const CLAUSE = /%(?:%|(?:\.(\d+))?([^]?))/g;
 const MAX_PRECISION = 100;

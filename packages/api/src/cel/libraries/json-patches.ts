@@ -1,5 +1,5 @@
 /** Helpers for JSON Patch paths in mutating policies (k8s.io/apiserver/pkg/cel/library/jsonpatch.go). */
-import { declareFunction, type Overload, READS_FIRST } from "../language/functions.js";
+import { declareFunction, type Overload, READS_FIRST } from "../language/functions.ts";
 
 export const JSON_PATCHES: readonly Overload[] = [
   declareFunction(

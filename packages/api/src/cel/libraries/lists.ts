@@ -1,6 +1,6 @@
 /** List functions: Kubernetes' own (apiserver/pkg/cel/library/lists.go) and cel-go's (ext/lists.go). */
-import { isEqual, compareValues, indexesOf } from "../language/compare.js";
-import type { Extension } from "../language/environment.js";
+import { isEqual, compareValues, indexesOf } from "../language/compare.ts";
+import type { Extension } from "../language/environment.ts";
 import {
   type Costs,
   declareFunction,
@@ -8,12 +8,12 @@ import {
   NO_EXTENT,
   type Overload,
   traversalCost,
-} from "../language/functions.js";
-import { ExprBuilder, type Macro, variableName } from "../language/macros.js";
-import { typeOf } from "../language/type-of.js";
-import { CelError, Duration, isList, NO_OVERLOAD, Uint, type Value } from "../language/values.js";
-import { toDuration } from "../standard/times.js";
-import { checkedInt, checkedUint } from "../standard/integers.js";
+} from "../language/functions.ts";
+import { ExprBuilder, type Macro, variableName } from "../language/macros.ts";
+import { typeOf } from "../language/type-of.ts";
+import { CelError, Duration, isList, NO_OVERLOAD, Uint, type Value } from "../language/values.ts";
+import { toDuration } from "../standard/times.ts";
+import { checkedInt, checkedUint } from "../standard/integers.ts";
 
 const ORDERED = ["int", "uint", "double", "bool", "duration", "timestamp", "string", "bytes"];
 const SUMS: Readonly<Record<string, Value>> = {

@@ -5,18 +5,18 @@ import {
   dnsSubdomainErrors,
   labelValueErrors,
   qualifiedNameErrors,
-} from "../../meta/names.js";
-import { requestUriError } from "../../meta/request-uri.js";
-import { formatCheck } from "../../meta/value-formats.js";
+} from "../../meta/names.ts";
+import { requestUriError } from "../../meta/request-uri.ts";
+import { formatCheck } from "../../meta/value-formats.ts";
 import {
   declareFunction,
   declareMethod,
   NO_EXTENT,
   type Overload,
   traversalCost,
-} from "../language/functions.js";
-import { type CelType, opaqueType } from "../language/types.js";
-import { OpaqueValue, Optional } from "../language/values.js";
+} from "../language/functions.ts";
+import { type CelType, opaqueType } from "../language/types.ts";
+import { OpaqueValue, Optional } from "../language/values.ts";
 
 const TYPE = opaqueType("kubernetes.NamedFormat");
 

@@ -1,9 +1,9 @@
 /** Optional values: `a.?b.orValue(0)` (cel-go, cel/library.go). */
-import { isEqual } from "../language/compare.js";
-import { type Extension } from "../language/environment.js";
-import { declareFunction, declareMethod } from "../language/functions.js";
-import { OPTIONAL_MACROS } from "../language/macros.js";
-import { FIRST_TIME } from "../standard/times.js";
+import { isEqual } from "../language/compare.ts";
+import { type Extension } from "../language/environment.ts";
+import { declareFunction, declareMethod } from "../language/functions.ts";
+import { OPTIONAL_MACROS } from "../language/macros.ts";
+import { FIRST_TIME } from "../standard/times.ts";
 import {
   CelError,
   Duration,
@@ -15,7 +15,7 @@ import {
   Timestamp,
   Uint,
   type Value,
-} from "../language/values.js";
+} from "../language/values.ts";
 
 export const OPTIONALS: Extension = {
   macros: OPTIONAL_MACROS,

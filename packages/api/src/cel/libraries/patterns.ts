@@ -1,8 +1,8 @@
 /** Search in strings with regular expressions (k8s.io/apiserver/pkg/cel/library/regex.go). */
-import { type Costs, declareMethod, NO_EXTENT, type Overload } from "../language/functions.js";
-import { CelError } from "../language/values.js";
-import { compilePattern } from "../standard/pattern.js";
-import { MATCHED } from "../standard/text-functions.js";
+import { type Costs, declareMethod, NO_EXTENT, type Overload } from "../language/functions.ts";
+import { CelError } from "../language/values.ts";
+import { compilePattern } from "../standard/pattern.ts";
+import { MATCHED } from "../standard/text-functions.ts";
 
 const searched: Costs = { ...MATCHED, size: (text = NO_EXTENT) => text.size };
 

@@ -1,14 +1,14 @@
 /** `quantity("10Gi")`, with its methods (k8s.io/apiserver/pkg/cel/library/quantity.go). */
-import { QUANTITY_ERROR, parseQuantity } from "../../meta/quantity.js";
+import { QUANTITY_ERROR, parseQuantity } from "../../meta/quantity.ts";
 import {
   declareFunction,
   declareMethod,
   type Overload,
   READS_FIRST,
-} from "../language/functions.js";
-import { type CelType, opaqueType } from "../language/types.js";
-import { CelError, OpaqueValue, type Value } from "../language/values.js";
-import { checkedInt } from "../standard/integers.js";
+} from "../language/functions.ts";
+import { type CelType, opaqueType } from "../language/types.ts";
+import { CelError, OpaqueValue, type Value } from "../language/values.ts";
+import { checkedInt } from "../standard/integers.ts";
 
 const NANO = 1_000_000_000n;
 const TYPE = opaqueType("kubernetes.Quantity");

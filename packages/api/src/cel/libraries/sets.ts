@@ -1,7 +1,7 @@
 /** Lists as sets (cel-go, ext/sets.go). */
-import { indexesOf } from "../language/compare.js";
-import { type Costs, declareFunction, NO_EXTENT, type Overload } from "../language/functions.js";
-import type { Value } from "../language/values.js";
+import { indexesOf } from "../language/compare.ts";
+import { type Costs, declareFunction, NO_EXTENT, type Overload } from "../language/functions.ts";
+import type { Value } from "../language/values.ts";
 
 type List = readonly Value[];
 

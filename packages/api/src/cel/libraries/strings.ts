@@ -9,11 +9,11 @@ import {
   type Overload,
   READS_FIRST,
   traversalCost,
-} from "../language/functions.js";
-import { CelError, type Value } from "../language/values.js";
-import { KUBERNETES_STYLE, SPECIFIED_STYLE } from "./format-styles.js";
-import { formatText } from "./format-text.js";
-import { MAX_LENGTH, TOO_LONG } from "./text-limit.js";
+} from "../language/functions.ts";
+import { CelError, type Value } from "../language/values.ts";
+import { KUBERNETES_STYLE, SPECIFIED_STYLE } from "./format-styles.ts";
+import { formatText } from "./format-text.ts";
+import { MAX_LENGTH, TOO_LONG } from "./text-limit.ts";
 
 const twice = {
   cost: (text = NO_EXTENT): number => Math.ceil(text.size * 0.2),

@@ -1,5 +1,5 @@
 /** The length limit for functions that build strings. */
-import { CelError } from "../language/values.js";
+import { CelError } from "../language/values.ts";
 
 /**
  * Maximum length of a result in characters. Requests cannot contain longer strings, so a longer

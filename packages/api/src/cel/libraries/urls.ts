@@ -1,21 +1,21 @@
 /** `url("https://example.com/a?b=c")`, with its methods (k8s.io/apiserver/pkg/cel/library/urls.go). */
-import { equalTrees } from "../../codec/json-tree.js";
+import { equalTrees } from "../../codec/json-tree.ts";
 import {
   escapedPath,
   parseQuery,
   parseUrl,
   requestUriError,
   type UrlParts,
-} from "../../meta/request-uri.js";
+} from "../../meta/request-uri.ts";
 import {
   declareFunction,
   declareMethod,
   ONE,
   type Overload,
   READS_FIRST,
-} from "../language/functions.js";
-import { type CelType, opaqueType } from "../language/types.js";
-import { CelError, OpaqueValue, PlainMap, type Value } from "../language/values.js";
+} from "../language/functions.ts";
+import { type CelType, opaqueType } from "../language/types.ts";
+import { CelError, OpaqueValue, PlainMap, type Value } from "../language/values.ts";
 
 const TYPE = opaqueType("kubernetes.URL");
 

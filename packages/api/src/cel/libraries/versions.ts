@@ -4,9 +4,9 @@ import {
   declareMethod,
   type Overload,
   READS_FIRST,
-} from "../language/functions.js";
-import { type CelType, opaqueType } from "../language/types.js";
-import { CelError, OpaqueValue, type Value } from "../language/values.js";
+} from "../language/functions.ts";
+import { type CelType, opaqueType } from "../language/types.ts";
+import { CelError, OpaqueValue, type Value } from "../language/values.ts";
 
 /** Grammar of a version (semver.org, 2.0.0). */
 const NUMBER = "(0|[1-9]\\d*)";

@@ -6,8 +6,8 @@ import {
   NO_EXTENT,
   type Overload,
   READS_FIRST,
-} from "../language/functions.js";
-import { typeOf } from "../language/type-of.js";
+} from "../language/functions.ts";
+import { typeOf } from "../language/type-of.ts";
 import {
   CelError,
   type Duration,
@@ -15,8 +15,8 @@ import {
   TypeValue,
   type Uint,
   type Value,
-} from "../language/values.js";
-import { formatDouble } from "./format-double.js";
+} from "../language/values.ts";
+import { formatDouble } from "./format-double.ts";
 import {
   durationText,
   parseDuration,
@@ -24,8 +24,8 @@ import {
   SECOND,
   toTimestamp,
   timestampText,
-} from "./times.js";
-import { checkedInt, intOfDouble, checkedUint, uintOfDouble } from "./integers.js";
+} from "./times.ts";
+import { checkedInt, intOfDouble, checkedUint, uintOfDouble } from "./integers.ts";
 
 /**
  * The costs of conversions with a short result. No number, time or bool has more than 32

@@ -1,5 +1,5 @@
 /** 64-bit integers. An overflow is an error. */
-import { CelError, Uint, type Value } from "../language/values.js";
+import { CelError, Uint, type Value } from "../language/values.ts";
 
 const INT_END = 1n << 63n;
 const UINT_END = 1n << 64n;

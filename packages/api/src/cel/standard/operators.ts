@@ -1,6 +1,6 @@
 /** Operators: arithmetic, comparison and others (cel-go, common/stdlib/standard.go). */
 import { concatBytes } from "@sagong/base";
-import { isEqual, compareValues, union } from "../language/compare.js";
+import { isEqual, compareValues, union } from "../language/compare.ts";
 import {
   type Cost,
   type Costs,
@@ -9,7 +9,7 @@ import {
   NO_EXTENT,
   type Overload,
   traversalCost,
-} from "../language/functions.js";
+} from "../language/functions.ts";
 import {
   CelError,
   type MapValue,
@@ -17,8 +17,8 @@ import {
   type PlainMap,
   type Uint,
   type Value,
-} from "../language/values.js";
-import { checkedInt, checkedUint } from "./integers.js";
+} from "../language/values.ts";
+import { checkedInt, checkedUint } from "./integers.ts";
 
 /** A comparison reads only as far as the shorter value goes. */
 const compared: Costs = {

@@ -1,6 +1,6 @@
 /** Regular expressions with RE2's syntax, which match in linear time. */
 import { RE2JS, RE2JSException } from "re2js";
-import { CelError } from "../language/values.js";
+import { CelError } from "../language/values.ts";
 
 /** Number of compiled patterns in the cache. An expression that is evaluated often compiles its patterns once. */
 const MAX_KEPT = 200;

@@ -1,6 +1,6 @@
 /** CEL as in its specification, without extensions. */
-import { type Environment, extend, NO_TYPES, type TypeProvider } from "../language/environment.js";
-import { STANDARD_MACROS } from "../language/macros.js";
+import { type Environment, extend, NO_TYPES, type TypeProvider } from "../language/environment.ts";
+import { STANDARD_MACROS } from "../language/macros.ts";
 import {
   BOOL,
   BYTES,
@@ -17,11 +17,11 @@ import {
   TIMESTAMP,
   TYPE,
   UINT,
-} from "../language/types.js";
-import { CONVERSIONS } from "./conversions.js";
-import { OPERATORS } from "./operators.js";
-import { TEXT_FUNCTIONS } from "./text-functions.js";
-import { TIME_FUNCTIONS } from "./time-functions.js";
+} from "../language/types.ts";
+import { CONVERSIONS } from "./conversions.ts";
+import { OPERATORS } from "./operators.ts";
+import { TEXT_FUNCTIONS } from "./text-functions.ts";
+import { TIME_FUNCTIONS } from "./time-functions.ts";
 
 const NAMED_TYPES: readonly CelType[] = [
   BOOL,

@@ -6,9 +6,9 @@ import {
   ONE,
   type Overload,
   traversalCost,
-} from "../language/functions.js";
-import { CelError, type Value } from "../language/values.js";
-import { compilePattern } from "./pattern.js";
+} from "../language/functions.ts";
+import { CelError, type Value } from "../language/values.ts";
+import { compilePattern } from "./pattern.ts";
 
 const searched: Costs = {
   cost: (text = NO_EXTENT, part = NO_EXTENT) => traversalCost(text.size) * traversalCost(part.size),

@@ -1,8 +1,8 @@
 /** Accessors and arithmetic for times and durations. */
-import { declareFunction, declareMethod, type Overload } from "../language/functions.js";
-import { CelError, type Duration, type Timestamp, type Value } from "../language/values.js";
-import { checkedInt } from "./integers.js";
-import { toDuration, localDate, SECOND, toTimestamp } from "./times.js";
+import { declareFunction, declareMethod, type Overload } from "../language/functions.ts";
+import { CelError, type Duration, type Timestamp, type Value } from "../language/values.ts";
+import { checkedInt } from "./integers.ts";
+import { toDuration, localDate, SECOND, toTimestamp } from "./times.ts";
 
 const DAY_MS = 86_400_000;
 

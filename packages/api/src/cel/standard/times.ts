@@ -1,6 +1,6 @@
 /** Times and durations in nanoseconds, with Go's text formats. */
-import { isTimeZone } from "../../meta/time-zones.js";
-import { CelError, Duration, Timestamp } from "../language/values.js";
+import { isTimeZone } from "../../meta/time-zones.ts";
+import { CelError, Duration, Timestamp } from "../language/values.ts";
 
 export const SECOND = 1_000_000_000n;
 const MILLISECOND = 1_000_000n;

@@ -4,7 +4,7 @@
  * copies `BACKUP` and `BACKUP_RESTORE` to the claim, for the times when it has no pod. Pure.
  */
 import { limitJsonDepth, parseDurationMs } from "@sagong/base";
-import type { Node, PersistentVolumeClaim, Pod } from "../../gen/core-v1.js";
+import type { Node, PersistentVolumeClaim, Pod } from "../../gen/core-v1.ts";
 
 /** Names the Secret with the repository, the schedule and the credentials. */
 export const BACKUP = "sagong.dev/backup";

@@ -7,8 +7,8 @@ import type {
   PersistentVolumeClaim,
   PersistentVolumeClaimCondition,
   Pod,
-} from "../../gen/core-v1.js";
-import { timeText } from "../../meta/time-text.js";
+} from "../../gen/core-v1.ts";
+import { timeText } from "../../meta/time-text.ts";
 
 export const BACKUP_CONDITION = "sagong.dev/BackedUp";
 /** A backup is overdue if it is not complete this long after its scheduled time. */

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { parseBackupHook, savedClaimsOf } from "./backup-annotations.js";
-import { backupCondition, backupStateOf } from "./backup-condition.js";
-import { parseBackupSettings } from "./backup-settings.js";
+import { parseBackupHook, savedClaimsOf } from "./backup-annotations.ts";
+import { backupCondition, backupStateOf } from "./backup-condition.ts";
+import { parseBackupSettings } from "./backup-settings.ts";
 
 const FOLDER = { repository: "/mnt/backups/", RESTIC_PASSWORD: "hunter2" };
 const SSH = { RESTIC_PASSWORD: "hunter2", SSH_PRIVATE_KEY: "key", SSH_KNOWN_HOSTS: "hosts" };

@@ -3,9 +3,9 @@
  * the node. So only known keys and known forms of repositories pass. Pure.
  */
 import { decodeUtf8, errorText } from "@sagong/base";
-import { decodeBase64 } from "../../codec/base64.js";
-import type { Secret } from "../../gen/core-v1.js";
-import { type CronTimes, cronTimes } from "../../meta/cron-times.js";
+import { decodeBase64 } from "../../codec/base64.ts";
+import type { Secret } from "../../gen/core-v1.ts";
+import { type CronTimes, cronTimes } from "../../meta/cron-times.ts";
 
 export type BackupRepository = { readonly text: string } & (
   | { readonly kind: "folder" | "s3" }

@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { withPipefail } from "./with-pipefail.js";
+import { withPipefail } from "./with-pipefail.ts";
 
 const SHELLS = ["dash", "bash", "busybox sh"];
 const canRun = SHELLS.every((shell) => run([...shell.split(" "), "-c", ":"]).isOk);

@@ -1,6 +1,6 @@
 /** Makes a shell command fail if any program of a pipeline fails, as in `pg_dump | gzip`. Pure. */
 import { errorText, shellQuoted } from "@sagong/base";
-import { rewritePipelines } from "./rewrite-pipelines.js";
+import { rewritePipelines } from "./rewrite-pipelines.ts";
 
 const SHELL = /(?:^|\/)(?:a|ba|da)?sh$/;
 /** dash has no descriptor above 9. */

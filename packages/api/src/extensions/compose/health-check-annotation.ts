@@ -5,7 +5,7 @@
  * Pure.
  */
 import { parseDurationMs } from "@sagong/base";
-import type { Pod, PodCondition } from "../../gen/core-v1.js";
+import type { Pod, PodCondition } from "../../gen/core-v1.ts";
 
 export const HEALTH_CHECK = "sagong.dev/health-check";
 /** The condition's type. The condition exists while a container with a health check runs. */

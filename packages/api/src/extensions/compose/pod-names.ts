@@ -3,7 +3,7 @@
  * and `links`. The node applies the other annotations. Pure.
  */
 import { errorText } from "@sagong/base";
-import type { Pod } from "../../gen/core-v1.js";
+import type { Pod } from "../../gen/core-v1.ts";
 
 /** Lists the pod's networks and the pod's names in each network: `front=web,www; back=web`. */
 export const NAMES = "sagong.dev/names";

@@ -2,7 +2,7 @@
  * The annotation that gives the main containers of a pod one of Docker's restart policies: `no`,
  * `always`, `on-failure` or `on-failure:3`. Pure.
  */
-import type { Pod } from "../../gen/core-v1.js";
+import type { Pod } from "../../gen/core-v1.ts";
 
 export const RESTART_POLICY = "sagong.dev/restart-policy";
 

@@ -1,6 +1,6 @@
 /** The annotation that stops or restarts the main containers of a pod, as Docker's commands do. Pure. */
-import type { Pod } from "../../gen/core-v1.js";
-import { restartPolicyOf } from "./restart-policy-annotation.js";
+import type { Pod } from "../../gen/core-v1.ts";
+import { restartPolicyOf } from "./restart-policy-annotation.ts";
 
 /** `STOP_REQUEST` stops the containers. Each other new value starts or restarts them once. */
 export const RUN_REQUEST = "sagong.dev/run-request";

@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
-import type { ContainerState, Pod } from "../../gen/core-v1.js";
+import type { ContainerState, Pod } from "../../gen/core-v1.ts";
 import {
   type Health,
   HEALTH_CONDITION,
   healthCheckText,
   healthConditionFields,
   parseHealthCheck,
-} from "./health-check-annotation.js";
-import { RESTART_POLICY } from "./restart-policy-annotation.js";
-import { serviceState, serviceStateText } from "./service-state.js";
-import { pendingWorkloadsOf, parseWaitFor, WAIT_FOR } from "./wait-for-annotation.js";
+} from "./health-check-annotation.ts";
+import { RESTART_POLICY } from "./restart-policy-annotation.ts";
+import { serviceState, serviceStateText } from "./service-state.ts";
+import { pendingWorkloadsOf, parseWaitFor, WAIT_FOR } from "./wait-for-annotation.ts";
 
 const containers = [{ name: "c" }];
 const RUNNING = { running: {} };

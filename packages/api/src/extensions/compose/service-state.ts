@@ -2,11 +2,11 @@
  * Describes a pod's state in Compose terms. A service's pods are the pods in its namespace whose
  * `app` label is the service's name. Pure.
  */
-import type { Pod } from "../../gen/core-v1.js";
-import { hasEnded, isReady } from "../../pod-state.js";
-import { healthOf } from "./health-check-annotation.js";
-import { restartPolicyOf } from "./restart-policy-annotation.js";
-import { pendingWorkloadsOf, type AwaitedWorkload } from "./wait-for-annotation.js";
+import type { Pod } from "../../gen/core-v1.ts";
+import { hasEnded, isReady } from "../../pod-state.ts";
+import { healthOf } from "./health-check-annotation.ts";
+import { restartPolicyOf } from "./restart-policy-annotation.ts";
+import { pendingWorkloadsOf, type AwaitedWorkload } from "./wait-for-annotation.ts";
 
 /**
  * The states "blocked" and "exited" are final. They end only when the service or its dependency

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseUpdatedFiles, updatedFilesText } from "./updated-files.js";
+import { parseUpdatedFiles, updatedFilesText } from "./updated-files.ts";
 
 it("updatedFilesText() keeps the latest updates, and parseUpdatedFiles() reads them back", () => {
   const updates = Array.from({ length: 7 }, (_, at) => ({

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseCopyFromImage, parseVolumeOwners, volumeOwnersText } from "./volume-annotations.js";
+import { parseCopyFromImage, parseVolumeOwners, volumeOwnersText } from "./volume-annotations.ts";
 
 it("splits mount paths only at a comma before a slash", () => {
   expect(parseCopyFromImage("/a,b, /c")).toEqual(["/a,b", "/c"]);

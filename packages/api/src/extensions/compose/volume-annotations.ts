@@ -1,5 +1,5 @@
 /** Annotations that set the initial files and the owners of a pod's volumes. Pure. */
-import { parseIdOrName } from "./user-annotations.js";
+import { parseIdOrName } from "./user-annotations.ts";
 
 /**
  * Lists mount paths of the first container, such as `/data,/www`. New volumes at these paths start

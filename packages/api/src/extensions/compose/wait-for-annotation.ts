@@ -2,7 +2,7 @@
  * The annotation with which pods wait for other workloads before they start: `db=ready,
  * migrate=complete, cache=ready?`. Pure.
  */
-import type { Pod } from "../../gen/core-v1.js";
+import type { Pod } from "../../gen/core-v1.ts";
 
 export const WAIT_FOR = "sagong.dev/wait-for";
 

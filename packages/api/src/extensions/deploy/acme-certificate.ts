@@ -3,10 +3,10 @@
  * requested certificate. Pure.
  */
 import { hashText } from "@sagong/base";
-import type { Event, Secret } from "../../gen/core-v1.js";
-import { timeText } from "../../meta/time-text.js";
-import { ACME_DISABLED } from "./acme-config-maps.js";
-import type { AcmeRequest } from "./acme-requests.js";
+import type { Event, Secret } from "../../gen/core-v1.ts";
+import { timeText } from "../../meta/time-text.ts";
+import { ACME_DISABLED } from "./acme-config-maps.ts";
+import type { AcmeRequest } from "./acme-requests.ts";
 
 const PREFIX = "acme.sagong.dev/";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseAcmeSettings } from "./acme-config-maps.js";
+import { parseAcmeSettings } from "./acme-config-maps.ts";
 
 it.each([
   [{ sever: "https://a.test" }, 'a key is "sever", expected server, email, ca or owners'],

@@ -1,6 +1,6 @@
 /** The annotation with which the loss of a node is noticed sooner than usual: `10s`. Pure. */
 import { parseDurationMs } from "@sagong/base";
-import type { Node } from "../../gen/core-v1.js";
+import type { Node } from "../../gen/core-v1.ts";
 
 export const HEARTBEAT_TIMEOUT = "sagong.dev/heartbeat-timeout";
 /** A machine sets this while its service restarts. Its pods then keep the usual grace period. */

@@ -1,6 +1,6 @@
 /** The Secret with a project's webhook, and the record of deliveries that the cluster keeps on it. Pure. */
 import { isRecord, limitJsonDepth } from "@sagong/base";
-import type { Secret } from "../../gen/core-v1.js";
+import type { Secret } from "../../gen/core-v1.ts";
 
 /** Name of the Secret. Its key `webhook` has the URL. */
 export const NOTIFY_SECRET = "sagong-notify";

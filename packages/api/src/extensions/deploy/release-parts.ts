@@ -1,6 +1,6 @@
 /** Recognizes the objects that `sagong deploy` and Helm write for their own use. Pure. */
-import type { Secret } from "../../gen/core-v1.js";
-import { RELEASE, RELEASED_BY } from "./release-summary.js";
+import type { Secret } from "../../gen/core-v1.ts";
+import { RELEASE, RELEASED_BY } from "./release-summary.ts";
 
 /** A copy is a numbered ConfigMap or Secret, such as `api-secrets-r3`. */
 export type ReleasePart = "record" | "helm-record" | "copy" | "migration";

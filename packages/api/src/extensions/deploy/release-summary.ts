@@ -3,8 +3,8 @@
  * Secret in the project's namespace. Pure.
  */
 import { decodeUtf8, isRecord, limitJsonDepth } from "@sagong/base";
-import { decodeBase64 } from "../../codec/base64.js";
-import type { Secret } from "../../gen/core-v1.js";
+import { decodeBase64 } from "../../codec/base64.ts";
+import type { Secret } from "../../gen/core-v1.ts";
 
 /** Label of a release's Secret. Its value is the release's number. */
 export const RELEASE = "sagong.dev/release";

@@ -2,7 +2,7 @@
  * Images that `sagong deploy` sends to the nodes, without a registry: their names, the requests to
  * node agents, and the annotation that protects them from garbage collection. Pure.
  */
-import type { Namespace } from "../../gen/core-v1.js";
+import type { Namespace } from "../../gen/core-v1.ts";
 
 /** The first part of a sent image's name. Names below `.alt` never exist in DNS (RFC 9476). */
 export const SENT_IMAGES_HOST = "sagong.alt";

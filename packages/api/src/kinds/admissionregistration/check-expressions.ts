@@ -2,21 +2,21 @@
  * Compiles the expressions of policies and webhooks to validate them. Loaded on demand by
  * `load-expression-checks.ts`, because CEL is large.
  */
-import { compileMutation, mutationEnvironment } from "../../cel/mutations.js";
+import { compileMutation, mutationEnvironment } from "../../cel/mutations.ts";
 import {
   compileAdmissionExpression,
   compileVariables,
   createWriteEnvironment,
-} from "../../cel/admission-expressions.js";
-import type { Environment } from "../../cel/language/environment.js";
+} from "../../cel/admission-expressions.ts";
+import type { Environment } from "../../cel/language/environment.ts";
 import type {
   MatchCondition,
   MutatingAdmissionPolicy,
   ValidatingAdmissionPolicy,
   Variable,
-} from "../../gen/admissionregistration-v1.js";
-import type { Given } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+} from "../../gen/admissionregistration-v1.ts";
+import type { Given } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 export interface ConditionsToCheck {
   readonly conditions: readonly Given<MatchCondition>[] | undefined;

@@ -3,12 +3,12 @@
  * `loadExpressionChecks()` before you validate an object that may contain expressions.
  */
 import { assert } from "@sagong/base";
-import type * as CheckExpressions from "./check-expressions.js";
+import type * as CheckExpressions from "./check-expressions.ts";
 
 let loaded: typeof CheckExpressions | undefined;
 
 export async function loadExpressionChecks(): Promise<void> {
-  loaded ??= await import("./check-expressions.js");
+  loaded ??= await import("./check-expressions.ts");
 }
 
 export function expressionChecks(): typeof CheckExpressions {

@@ -1,14 +1,14 @@
 /** Mutating policy bindings select the writes that a policy changes, and supply its parameters. */
-import type { MutatingAdmissionPolicyBinding } from "../../gen/admissionregistration-v1.js";
-import type { Given } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { AGE, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { applyBindingDefaults, validateMutatedOperations } from "./operation-rules.js";
-import { PARAM_REF, POLICY_NAME } from "./policy-columns.js";
-import { validateCommonBindingFields } from "./policy-rules.js";
+import type { MutatingAdmissionPolicyBinding } from "../../gen/admissionregistration-v1.ts";
+import type { Given } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { AGE, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { applyBindingDefaults, validateMutatedOperations } from "./operation-rules.ts";
+import { PARAM_REF, POLICY_NAME } from "./policy-columns.ts";
+import { validateCommonBindingFields } from "./policy-rules.ts";
 
 export const MUTATING_ADMISSION_POLICY_BINDING: KindDefinition<MutatingAdmissionPolicyBinding> = {
   group: "admissionregistration.k8s.io",

@@ -1,15 +1,15 @@
 /** Mutating admission policies: expressions that change a write (pkg/apis/admissionregistration/validation). */
-import type { MutatingAdmissionPolicy, Mutation } from "../../gen/admissionregistration-v1.js";
-import type { Given } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { AGE, integerColumn, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { expressionChecks, loadExpressionChecks } from "./load-expression-checks.js";
-import { applyPolicyDefaults, validateMutatedOperations } from "./operation-rules.js";
-import { PARAM_KIND } from "./policy-columns.js";
-import { validateCommonPolicyFields } from "./policy-rules.js";
+import type { MutatingAdmissionPolicy, Mutation } from "../../gen/admissionregistration-v1.ts";
+import type { Given } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { AGE, integerColumn, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { expressionChecks, loadExpressionChecks } from "./load-expression-checks.ts";
+import { applyPolicyDefaults, validateMutatedOperations } from "./operation-rules.ts";
+import { PARAM_KIND } from "./policy-columns.ts";
+import { validateCommonPolicyFields } from "./policy-rules.ts";
 
 export const MUTATING_ADMISSION_POLICY: KindDefinition<MutatingAdmissionPolicy> = {
   group: "admissionregistration.k8s.io",

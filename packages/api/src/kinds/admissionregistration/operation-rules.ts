@@ -4,13 +4,13 @@ import type {
   MatchResources,
   NamedRuleWithOperations,
   RuleWithOperations,
-} from "../../gen/admissionregistration-v1.js";
-import { indexIn } from "../../list-search.js";
-import { pathSegmentErrors, qualifiedNameErrors } from "../../meta/names.js";
-import type { Given } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { withDefaults } from "../../validation/type-definition.js";
-import { validateSelector } from "../../validation/validate-selector.js";
+} from "../../gen/admissionregistration-v1.ts";
+import { indexIn } from "../../list-search.ts";
+import { pathSegmentErrors, qualifiedNameErrors } from "../../meta/names.ts";
+import type { Given } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { withDefaults } from "../../validation/type-definition.ts";
+import { validateSelector } from "../../validation/validate-selector.ts";
 
 export const FAILURE_POLICIES: readonly string[] = ["Fail", "Ignore"];
 export const MATCH_POLICIES: readonly string[] = ["Equivalent", "Exact"];

@@ -1,9 +1,9 @@
 /** Columns that validating and mutating policies share. */
-import type { ParamKind, ParamRef } from "../../gen/admissionregistration-v1.js";
-import type { KubeObject } from "../../resource.js";
-import { selectorText } from "../../selectors/label-selector.js";
-import { column } from "../columns.js";
-import type { Column } from "../kind-definition.js";
+import type { ParamKind, ParamRef } from "../../gen/admissionregistration-v1.ts";
+import type { KubeObject } from "../../resource.ts";
+import { selectorText } from "../../selectors/label-selector.ts";
+import { column } from "../columns.ts";
+import type { Column } from "../kind-definition.ts";
 
 interface Policy extends KubeObject {
   readonly spec?: { readonly paramKind?: ParamKind | undefined } | undefined;

@@ -8,19 +8,19 @@ import type {
   ValidatingAdmissionPolicyBinding,
   Validation,
   Variable,
-} from "../../gen/admissionregistration-v1.js";
+} from "../../gen/admissionregistration-v1.ts";
 import {
   dns1035LabelError,
   dnsSubdomainError,
   pathSegmentErrors,
   qualifiedNameErrors,
-} from "../../meta/names.js";
-import type { Given, KubeObject } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { validateConditions } from "../../validation/validate-conditions.js";
-import { validateSelector } from "../../validation/validate-selector.js";
-import { expressionChecks } from "./load-expression-checks.js";
-import { FAILURE_POLICIES, validateMatch, validateMatchConditions } from "./operation-rules.js";
+} from "../../meta/names.ts";
+import type { Given, KubeObject } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { validateConditions } from "../../validation/validate-conditions.ts";
+import { validateSelector } from "../../validation/validate-selector.ts";
+import { expressionChecks } from "./load-expression-checks.ts";
+import { FAILURE_POLICIES, validateMatch, validateMatchConditions } from "./operation-rules.ts";
 
 const MAX_ANNOTATIONS = 20;
 

@@ -2,14 +2,14 @@
  * Policy bindings select the objects that a policy applies to. They also set its parameters and the
  * action on a violation.
  */
-import type { ValidatingAdmissionPolicyBinding } from "../../gen/admissionregistration-v1.js";
-import { AGE, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { applyBindingDefaults } from "./operation-rules.js";
-import { PARAM_REF, POLICY_NAME } from "./policy-columns.js";
-import { validatePolicyBinding } from "./policy-rules.js";
+import type { ValidatingAdmissionPolicyBinding } from "../../gen/admissionregistration-v1.ts";
+import { AGE, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { applyBindingDefaults } from "./operation-rules.ts";
+import { PARAM_REF, POLICY_NAME } from "./policy-columns.ts";
+import { validatePolicyBinding } from "./policy-rules.ts";
 
 export const VALIDATING_ADMISSION_POLICY_BINDING: KindDefinition<ValidatingAdmissionPolicyBinding> =
   {

@@ -1,15 +1,15 @@
 /** Validating admission policies: expressions that a write must satisfy. */
-import type { ValidatingAdmissionPolicy } from "../../gen/admissionregistration-v1.js";
-import type { Resource } from "../../resource.js";
-import { AGE, integerColumn, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, withMetadataOf, workloadStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { loadExpressionChecks } from "./load-expression-checks.js";
-import { applyPolicyDefaults } from "./operation-rules.js";
-import { PARAM_KIND } from "./policy-columns.js";
-import { validatePolicy, validatePolicyStatus } from "./policy-rules.js";
+import type { ValidatingAdmissionPolicy } from "../../gen/admissionregistration-v1.ts";
+import type { Resource } from "../../resource.ts";
+import { AGE, integerColumn, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, withMetadataOf, workloadStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { loadExpressionChecks } from "./load-expression-checks.ts";
+import { applyPolicyDefaults } from "./operation-rules.ts";
+import { PARAM_KIND } from "./policy-columns.ts";
+import { validatePolicy, validatePolicyStatus } from "./policy-rules.ts";
 
 const POLICIES: Resource<ValidatingAdmissionPolicy> = {
   group: "admissionregistration.k8s.io",

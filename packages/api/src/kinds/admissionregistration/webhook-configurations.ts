@@ -2,14 +2,14 @@
 import type {
   MutatingWebhookConfiguration,
   ValidatingWebhookConfiguration,
-} from "../../gen/admissionregistration-v1.js";
-import { withDefaults } from "../../validation/type-definition.js";
-import { AGE, integerColumn, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { loadExpressionChecks } from "./load-expression-checks.js";
-import { applyWebhookDefaults, validateWebhooks } from "./webhook-rules.js";
+} from "../../gen/admissionregistration-v1.ts";
+import { withDefaults } from "../../validation/type-definition.ts";
+import { AGE, integerColumn, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { loadExpressionChecks } from "./load-expression-checks.ts";
+import { applyWebhookDefaults, validateWebhooks } from "./webhook-rules.ts";
 
 type Configuration = MutatingWebhookConfiguration | ValidatingWebhookConfiguration;
 

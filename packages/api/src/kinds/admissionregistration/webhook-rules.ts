@@ -4,21 +4,21 @@ import type {
   ServiceReference,
   ValidatingWebhook,
   WebhookClientConfig,
-} from "../../gen/admissionregistration-v1.js";
-import { indexIn } from "../../list-search.js";
-import { dns1035LabelError, dnsSubdomainError } from "../../meta/names.js";
-import type { Given } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { withDefaults } from "../../validation/type-definition.js";
-import { validateSelector } from "../../validation/validate-selector.js";
-import { expressionChecks } from "./load-expression-checks.js";
+} from "../../gen/admissionregistration-v1.ts";
+import { indexIn } from "../../list-search.ts";
+import { dns1035LabelError, dnsSubdomainError } from "../../meta/names.ts";
+import type { Given } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { withDefaults } from "../../validation/type-definition.ts";
+import { validateSelector } from "../../validation/validate-selector.ts";
+import { expressionChecks } from "./load-expression-checks.ts";
 import {
   FAILURE_POLICIES,
   MATCH_POLICIES,
   validateMatchConditions,
   validateOperationRule,
   withDefaultScopes,
-} from "./operation-rules.js";
+} from "./operation-rules.ts";
 
 /**
  * A mutating or validating webhook. Mutating webhooks can be called a second time

@@ -1,8 +1,8 @@
 /** API groups in Kubernetes' own domains need an annotation that says whether they are approved (KEP-1111). */
-import type { CustomResourceDefinition } from "../../gen/apiextensions-v1.js";
-import type { Given, KubeObject } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import type { DefinitionCondition } from "./definition-conditions.js";
+import type { CustomResourceDefinition } from "../../gen/apiextensions-v1.ts";
+import type { Given, KubeObject } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import type { DefinitionCondition } from "./definition-conditions.ts";
 
 const ANNOTATION = "api-approved.kubernetes.io";
 const SEE = "see https://github.com/kubernetes/enhancements/pull/1111";

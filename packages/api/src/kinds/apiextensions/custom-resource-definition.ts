@@ -5,17 +5,17 @@
 import type {
   CustomResourceDefinition,
   CustomResourceDefinitionSpec,
-} from "../../gen/apiextensions-v1.js";
-import type { Resource } from "../../resource.js";
-import { column, CREATED_AT, NAME, wideColumn } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { definitionCondition, isConditionTrue, withConditions } from "./definition-conditions.js";
-import { formatWarnings } from "./format-warnings.js";
-import { prepareSchemaChecks } from "./prepare-schema-checks.js";
-import { checkChangedDefinition, checkDefinition, checkNewDefinition } from "./definition-rules.js";
+} from "../../gen/apiextensions-v1.ts";
+import type { Resource } from "../../resource.ts";
+import { column, CREATED_AT, NAME, wideColumn } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { definitionCondition, isConditionTrue, withConditions } from "./definition-conditions.ts";
+import { formatWarnings } from "./format-warnings.ts";
+import { prepareSchemaChecks } from "./prepare-schema-checks.ts";
+import { checkChangedDefinition, checkDefinition, checkNewDefinition } from "./definition-rules.ts";
 
 export const CUSTOM_RESOURCE_DEFINITIONS: Resource<CustomResourceDefinition> = {
   group: "apiextensions.k8s.io",

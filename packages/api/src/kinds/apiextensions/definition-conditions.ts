@@ -5,7 +5,7 @@
 import type {
   CustomResourceDefinition,
   CustomResourceDefinitionCondition,
-} from "../../gen/apiextensions-v1.js";
+} from "../../gen/apiextensions-v1.ts";
 
 export type DefinitionConditionType =
   | "Established"

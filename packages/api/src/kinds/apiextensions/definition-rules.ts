@@ -1,18 +1,18 @@
 /** Validation of a CustomResourceDefinition (k8s.io/apiextensions-apiserver pkg/apis/apiextensions/validation). */
-import { equalTrees } from "../../codec/json-tree.js";
+import { equalTrees } from "../../codec/json-tree.ts";
 import type {
   CustomResourceConversion,
   CustomResourceDefinition,
   CustomResourceDefinitionNames,
   CustomResourceDefinitionSpec,
-} from "../../gen/apiextensions-v1.js";
-import { dns1035LabelErrors, dnsSubdomainErrors } from "../../meta/names.js";
-import type { Given } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { validateClientConfig, validateVersions } from "../admissionregistration/webhook-rules.js";
-import { checkApproval } from "./api-approval.js";
-import { isConditionTrue } from "./definition-conditions.js";
-import { checkVersions } from "./version-rules.js";
+} from "../../gen/apiextensions-v1.ts";
+import { dns1035LabelErrors, dnsSubdomainErrors } from "../../meta/names.ts";
+import type { Given } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { validateClientConfig, validateVersions } from "../admissionregistration/webhook-rules.ts";
+import { checkApproval } from "./api-approval.ts";
+import { isConditionTrue } from "./definition-conditions.ts";
+import { checkVersions } from "./version-rules.ts";
 
 type Definition = Given<CustomResourceDefinition>;
 type Spec = Given<CustomResourceDefinitionSpec>;

@@ -1,7 +1,7 @@
 /** Warnings about formats in a definition's schemas that no check knows, and that have no effect. */
-import type { CustomResourceDefinition } from "../../gen/apiextensions-v1.js";
-import { formatCheck } from "../../meta/value-formats.js";
-import type { JSONSchemaProps } from "../../structural/json-schema-props.js";
+import type { CustomResourceDefinition } from "../../gen/apiextensions-v1.ts";
+import { formatCheck } from "../../meta/value-formats.ts";
+import type { JSONSchemaProps } from "../../structural/json-schema-props.ts";
 
 /** An update gets warnings only for the formats that it adds. */
 export function formatWarnings(

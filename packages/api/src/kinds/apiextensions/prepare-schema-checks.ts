@@ -2,10 +2,10 @@
  * Runs the slow part of a definition's validation in advance, in several turns of the event loop.
  * The validation itself is synchronous.
  */
-import type { CustomResourceDefinition } from "../../gen/apiextensions-v1.js";
-import { precheckWithPauses } from "../../structural/check-schema-once.js";
-import type { JSONSchemaProps } from "../../structural/json-schema-props.js";
-import { loadSchemaRules } from "../../structural/load-schema-rules.js";
+import type { CustomResourceDefinition } from "../../gen/apiextensions-v1.ts";
+import { precheckWithPauses } from "../../structural/check-schema-once.ts";
+import type { JSONSchemaProps } from "../../structural/json-schema-props.ts";
+import { loadSchemaRules } from "../../structural/load-schema-rules.ts";
 
 /** Checks the schemas. Awaits `nextTurn` between parts, so that other work can run. */
 export async function prepareSchemaChecks(

@@ -2,9 +2,9 @@
 import type {
   CustomResourceDefinitionVersion,
   JSONSchemaProps,
-} from "../../gen/apiextensions-v1.js";
-import type { Given } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+} from "../../gen/apiextensions-v1.ts";
+import type { Given } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 const MAX_FIELDS = 8;
 const TYPES = ["boolean", "integer", "string"];

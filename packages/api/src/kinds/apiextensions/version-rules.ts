@@ -1,17 +1,17 @@
 /** Validation of a custom resource's versions: names, schemas, subresources, columns and selectable fields. */
-import { equalTrees } from "../../codec/json-tree.js";
+import { equalTrees } from "../../codec/json-tree.ts";
 import type {
   CustomResourceColumnDefinition,
   CustomResourceDefinitionSpec,
   CustomResourceDefinitionVersion,
   CustomResourceSubresources,
-} from "../../gen/apiextensions-v1.js";
-import { dns1035LabelErrors } from "../../meta/names.js";
-import type { Given } from "../../resource.js";
-import { checkCustomSchema } from "../../structural/check-schema-once.js";
-import type { JSONSchemaProps } from "../../structural/json-schema-props.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkSelectableFields } from "./selectable-field-rules.js";
+} from "../../gen/apiextensions-v1.ts";
+import { dns1035LabelErrors } from "../../meta/names.ts";
+import type { Given } from "../../resource.ts";
+import { checkCustomSchema } from "../../structural/check-schema-once.ts";
+import type { JSONSchemaProps } from "../../structural/json-schema-props.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { checkSelectableFields } from "./selectable-field-rules.ts";
 
 type Version = Given<CustomResourceDefinitionVersion>;
 

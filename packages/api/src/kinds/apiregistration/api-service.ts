@@ -3,21 +3,21 @@
  * versions, `server/api-services.ts` in packages/apiserver creates the APIServices. For other
  * versions, the APIService names a service, and `aggregation` forwards the requests.
  */
-import type { APIService, APIServiceCondition } from "../../gen/apiregistration-v1.js";
-import { base64ByteLength } from "../../codec/base64.js";
-import { dns1035LabelError, dnsSubdomainError } from "../../meta/names.js";
-import type { Given, Resource } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
+import type { APIService, APIServiceCondition } from "../../gen/apiregistration-v1.ts";
+import { base64ByteLength } from "../../codec/base64.ts";
+import { dns1035LabelError, dnsSubdomainError } from "../../meta/names.ts";
+import type { Given, Resource } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
 import {
   METADATA_ONLY,
   NO_WARNINGS,
   specAndStatusStrategy,
   withMetadataOf,
-} from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+} from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 
 /** The condition of locally served versions. */
 export const LOCALLY_AVAILABLE: APIServiceCondition = {

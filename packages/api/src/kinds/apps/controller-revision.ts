@@ -1,12 +1,12 @@
 /** Controller revisions: earlier templates of a stateful set or daemon set, for rollbacks. */
 import { isRecord } from "@sagong/base";
-import type { ControllerRevision } from "../../gen/apps-v1.js";
-import { CONTROLLER_REVISIONS } from "../../resources.js";
-import { checkImmutable, checkNotNegative } from "../../validation/validate-amount.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+import type { ControllerRevision } from "../../gen/apps-v1.ts";
+import { CONTROLLER_REVISIONS } from "../../resources.ts";
+import { checkImmutable, checkNotNegative } from "../../validation/validate-amount.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 
 export const CONTROLLER_REVISION: KindDefinition<ControllerRevision> = {
   ...CONTROLLER_REVISIONS,

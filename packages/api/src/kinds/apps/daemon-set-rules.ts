@@ -1,14 +1,14 @@
 /** Validation of daemon sets (k8s.io/kubernetes pkg/apis/apps/validation). */
-import type { DaemonSet } from "../../gen/apps-v1.js";
-import { checkPodTemplate } from "../../types/pod-template.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+import type { DaemonSet } from "../../gen/apps-v1.ts";
+import { checkPodTemplate } from "../../types/pod-template.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 import {
   isZero,
   checkNotNegative,
   validateAmount,
   validateMaxPercent,
-} from "../../validation/validate-amount.js";
-import { validateLongRunningTemplate, validateSelectorAndLabels } from "./workload-rules.js";
+} from "../../validation/validate-amount.ts";
+import { validateLongRunningTemplate, validateSelectorAndLabels } from "./workload-rules.ts";
 
 const TYPES = ["RollingUpdate", "OnDelete"];
 

@@ -1,16 +1,16 @@
 /** Daemon sets: one pod on each selected node. */
-import { type Integer, parseInteger, increment } from "../../codec/integer.js";
-import { equalTrees } from "../../codec/json-tree.js";
-import type { DaemonSet } from "../../gen/apps-v1.js";
-import { DAEMON_SETS } from "../../resources.js";
-import { AGE, column, integerColumn, labelsText, NAME, TEMPLATE_COLUMNS } from "../columns.js";
-import type { KindDefinition, WriteStrategy } from "../kind-definition.js";
-import { METADATA_ONLY, templateWarnings, workloadStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateDaemonSet } from "./daemon-set-rules.js";
-import { checkSelectorUnchanged } from "./workload-rules.js";
-import { validateDaemonSetStatus } from "./workload-status-rules.js";
+import { type Integer, parseInteger, increment } from "../../codec/integer.ts";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { DaemonSet } from "../../gen/apps-v1.ts";
+import { DAEMON_SETS } from "../../resources.ts";
+import { AGE, column, integerColumn, labelsText, NAME, TEMPLATE_COLUMNS } from "../columns.ts";
+import type { KindDefinition, WriteStrategy } from "../kind-definition.ts";
+import { METADATA_ONLY, templateWarnings, workloadStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateDaemonSet } from "./daemon-set-rules.ts";
+import { checkSelectorUnchanged } from "./workload-rules.ts";
+import { validateDaemonSetStatus } from "./workload-status-rules.ts";
 
 /** This annotation counts template changes. Before v1, the count was a field. */
 const TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";

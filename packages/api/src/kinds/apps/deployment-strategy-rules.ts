@@ -1,13 +1,13 @@
 /** Validation of a Deployment's update strategy (k8s.io/kubernetes pkg/apis/apps/validation). */
-import type { Deployment } from "../../gen/apps-v1.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+import type { Deployment } from "../../gen/apps-v1.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 import {
   type Amount,
   isZero,
   checkNotNegative,
   validateAmount,
   validateMaxPercent,
-} from "../../validation/validate-amount.js";
+} from "../../validation/validate-amount.ts";
 
 const TYPES = ["Recreate", "RollingUpdate"];
 const AT = "spec.strategy.rollingUpdate";

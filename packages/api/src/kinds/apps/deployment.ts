@@ -1,14 +1,14 @@
 /** Deployments: the controller creates a replica set for each template. */
-import type { Deployment } from "../../gen/apps-v1.js";
-import { DEPLOYMENTS } from "../../resources.js";
-import { AGE, column, NAME, TEMPLATE_COLUMNS } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, workloadStrategy, workloadWarnings } from "../strategies.js";
-import { scaleSubresource, statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateStrategy } from "./deployment-strategy-rules.js";
-import { checkSelectorUnchanged, validateWorkload } from "./workload-rules.js";
-import { validateDeploymentStatus } from "./workload-status-rules.js";
+import type { Deployment } from "../../gen/apps-v1.ts";
+import { DEPLOYMENTS } from "../../resources.ts";
+import { AGE, column, NAME, TEMPLATE_COLUMNS } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, workloadStrategy, workloadWarnings } from "../strategies.ts";
+import { scaleSubresource, statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateStrategy } from "./deployment-strategy-rules.ts";
+import { checkSelectorUnchanged, validateWorkload } from "./workload-rules.ts";
+import { validateDeploymentStatus } from "./workload-status-rules.ts";
 
 export const DEPLOYMENT: KindDefinition<Deployment> = {
   ...DEPLOYMENTS,

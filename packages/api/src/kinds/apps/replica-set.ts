@@ -1,13 +1,13 @@
 /** Replica sets: a number of pods from one template. */
-import type { ReplicaSet } from "../../gen/apps-v1.js";
-import { REPLICA_SETS } from "../../resources.js";
-import { AGE, integerColumn, NAME, TEMPLATE_COLUMNS } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, workloadStrategy, workloadWarnings } from "../strategies.js";
-import { scaleSubresource, statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { checkSelectorUnchanged, validateWorkload } from "./workload-rules.js";
-import { validateReplicaSetStatus } from "./workload-status-rules.js";
+import type { ReplicaSet } from "../../gen/apps-v1.ts";
+import { REPLICA_SETS } from "../../resources.ts";
+import { AGE, integerColumn, NAME, TEMPLATE_COLUMNS } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, workloadStrategy, workloadWarnings } from "../strategies.ts";
+import { scaleSubresource, statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { checkSelectorUnchanged, validateWorkload } from "./workload-rules.ts";
+import { validateReplicaSetStatus } from "./workload-status-rules.ts";
 
 export const REPLICA_SET: KindDefinition<ReplicaSet> = {
   ...REPLICA_SETS,

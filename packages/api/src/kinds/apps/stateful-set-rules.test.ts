@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { StatefulSet } from "../../gen/apps-v1.js";
-import { errorsOf } from "../../testing/kind-errors.js";
-import { STATEFUL_SET } from "./stateful-set.js";
+import type { StatefulSet } from "../../gen/apps-v1.ts";
+import { errorsOf } from "../../testing/kind-errors.ts";
+import { STATEFUL_SET } from "./stateful-set.ts";
 
 const container = {
   name: "c",

@@ -1,19 +1,19 @@
 /** Validation of stateful sets (k8s.io/kubernetes pkg/apis/apps/validation). */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { StatefulSet } from "../../gen/apps-v1.js";
-import type { Volume } from "../../gen/core-v1.js";
-import { dnsLabelErrors } from "../../meta/names.js";
-import { checkClaimSpec } from "../../types/persistent-volume-claim-spec.js";
-import { checkPodTemplate } from "../../types/pod-template.js";
-import { checkFormat } from "../../validation/checks.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { StatefulSet } from "../../gen/apps-v1.ts";
+import type { Volume } from "../../gen/core-v1.ts";
+import { dnsLabelErrors } from "../../meta/names.ts";
+import { checkClaimSpec } from "../../types/persistent-volume-claim-spec.ts";
+import { checkPodTemplate } from "../../types/pod-template.ts";
+import { checkFormat } from "../../validation/checks.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 import {
   isZero,
   checkNotNegative,
   validateAmount,
   validateMaxPercent,
-} from "../../validation/validate-amount.js";
-import { validateLongRunningTemplate, validateSelectorAndLabels } from "./workload-rules.js";
+} from "../../validation/validate-amount.ts";
+import { validateLongRunningTemplate, validateSelectorAndLabels } from "./workload-rules.ts";
 
 type Spec = NonNullable<StatefulSet["spec"]>;
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { STATEFUL_SET } from "./stateful-set.js";
+import { STATEFUL_SET } from "./stateful-set.ts";
 
 const type = "RollingUpdate";
 

@@ -1,24 +1,24 @@
 /** Stateful sets: pods that keep their names and volumes. */
-import type { StatefulSet } from "../../gen/apps-v1.js";
-import type { PersistentVolumeClaim } from "../../gen/core-v1.js";
-import { STATEFUL_SETS } from "../../resources.js";
-import { claimWarnings } from "../../types/volume-warnings.js";
-import { AGE, column, NAME, TEMPLATE_COLUMNS } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
+import type { StatefulSet } from "../../gen/apps-v1.ts";
+import type { PersistentVolumeClaim } from "../../gen/core-v1.ts";
+import { STATEFUL_SETS } from "../../resources.ts";
+import { claimWarnings } from "../../types/volume-warnings.ts";
+import { AGE, column, NAME, TEMPLATE_COLUMNS } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
 import {
   historyWarnings,
   METADATA_ONLY,
   templateWarnings,
   workloadStrategy,
-} from "../strategies.js";
-import { scaleSubresource, statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+} from "../strategies.ts";
+import { scaleSubresource, statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 import {
   validateNewStatefulSet,
   validateStatefulSet,
   validateStatefulSetUpdate,
-} from "./stateful-set-rules.js";
-import { validateStatefulSetStatus } from "./workload-status-rules.js";
+} from "./stateful-set-rules.ts";
+import { validateStatefulSetStatus } from "./workload-status-rules.ts";
 
 export const STATEFUL_SET: KindDefinition<StatefulSet> = {
   ...STATEFUL_SETS,

@@ -1,12 +1,12 @@
 /** Validation that all workload controllers share: replicas, selector, and a template that matches the selector. */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { PodTemplateSpec } from "../../gen/core-v1.js";
-import type { LabelSelector } from "../../gen/meta-v1.js";
-import { matchesLabels } from "../../selectors/label-selector.js";
-import { checkPodTemplate } from "../../types/pod-template.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkLabelSelector } from "../../validation/label-selector.js";
-import { checkNotNegative } from "../../validation/validate-amount.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { PodTemplateSpec } from "../../gen/core-v1.ts";
+import type { LabelSelector } from "../../gen/meta-v1.ts";
+import { matchesLabels } from "../../selectors/label-selector.ts";
+import { checkPodTemplate } from "../../types/pod-template.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { checkLabelSelector } from "../../validation/label-selector.ts";
+import { checkNotNegative } from "../../validation/validate-amount.ts";
 
 const MISMATCH = "`selector` does not match template `labels`";
 

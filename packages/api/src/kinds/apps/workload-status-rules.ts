@@ -1,7 +1,7 @@
 /** Validation of the status of workloads: which counts can occur together (pkg/apis/apps/validation). */
-import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from "../../gen/apps-v1.js";
-import type { ReplicationController } from "../../gen/core-v1.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from "../../gen/apps-v1.ts";
+import type { ReplicationController } from "../../gen/core-v1.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 type Counts = Readonly<Record<string, unknown>>;
 

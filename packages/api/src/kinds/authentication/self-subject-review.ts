@@ -1,6 +1,6 @@
-import type { SelfSubjectReview } from "../../gen/authentication-v1.js";
-import type { ReviewDefinition } from "../kind-definition.js";
-import { userInfo } from "./user-info.js";
+import type { SelfSubjectReview } from "../../gen/authentication-v1.ts";
+import type { ReviewDefinition } from "../kind-definition.ts";
+import { userInfo } from "./user-info.ts";
 
 /** The user's own identity, for `kubectl auth whoami`. */
 export const SELF_SUBJECT_REVIEW: ReviewDefinition<SelfSubjectReview> = {

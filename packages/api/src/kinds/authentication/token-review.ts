@@ -1,7 +1,7 @@
-import { badRequest } from "../../api-status.js";
-import type { TokenReview } from "../../gen/authentication-v1.js";
-import type { ReviewDefinition } from "../kind-definition.js";
-import { userInfo } from "./user-info.js";
+import { badRequest } from "../../api-status.ts";
+import type { TokenReview } from "../../gen/authentication-v1.ts";
+import type { ReviewDefinition } from "../kind-definition.ts";
+import { userInfo } from "./user-info.ts";
 
 /** Token reviews: a server asks which user a token belongs to. */
 export const TOKEN_REVIEW: ReviewDefinition<TokenReview> = {

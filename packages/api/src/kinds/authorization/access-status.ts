@@ -1,13 +1,13 @@
 /** The status of an access review, shared by all review kinds. Pure. */
-import type { Authorizer, Decision } from "../../access/authorizer.js";
+import type { Authorizer, Decision } from "../../access/authorizer.ts";
 import type {
   NonResourceAttributes,
   ResourceAttributes,
   SubjectAccessReviewStatus,
-} from "../../gen/authorization-v1.js";
-import type { Given } from "../../resource.js";
-import type { AccessAttributes, User } from "../../user.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+} from "../../gen/authorization-v1.ts";
+import type { Given } from "../../resource.ts";
+import type { AccessAttributes, User } from "../../user.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 /** The access that a review asks about. Exactly one of the fields must be set. */
 export interface ReviewAttributes {

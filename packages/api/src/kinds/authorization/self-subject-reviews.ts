@@ -1,13 +1,13 @@
 /** Reviews of the user's own access, for `kubectl auth can-i`. */
-import { invalid } from "../../api-status.js";
+import { invalid } from "../../api-status.ts";
 import type {
   SelfSubjectAccessReview,
   SelfSubjectRulesReview,
   SubjectRulesReviewStatus,
-} from "../../gen/authorization-v1.js";
-import { FieldErrors } from "../../validation/field-errors.js";
-import type { ReviewDefinition, ServedKind } from "../kind-definition.js";
-import { accessStatus, checkReviewAttributes } from "./access-status.js";
+} from "../../gen/authorization-v1.ts";
+import { FieldErrors } from "../../validation/field-errors.ts";
+import type { ReviewDefinition, ServedKind } from "../kind-definition.ts";
+import { accessStatus, checkReviewAttributes } from "./access-status.ts";
 
 /** The common part of all access reviews. */
 export const REVIEW: Omit<ServedKind, "__object" | "kind" | "resource" | "singular"> = {

@@ -2,18 +2,18 @@
  * Access reviews about other users. Admins create them, as do servers that delegate authorization
  * to the cluster.
  */
-import { invalid } from "../../api-status.js";
+import { invalid } from "../../api-status.ts";
 import type {
   LocalSubjectAccessReview,
   SubjectAccessReview,
   SubjectAccessReviewSpec,
-} from "../../gen/authorization-v1.js";
-import type { Given } from "../../resource.js";
-import type { User } from "../../user.js";
-import { FieldErrors } from "../../validation/field-errors.js";
-import type { ReviewDefinition } from "../kind-definition.js";
-import { accessStatus, checkReviewAttributes } from "./access-status.js";
-import { REVIEW } from "./self-subject-reviews.js";
+} from "../../gen/authorization-v1.ts";
+import type { Given } from "../../resource.ts";
+import type { User } from "../../user.ts";
+import { FieldErrors } from "../../validation/field-errors.ts";
+import type { ReviewDefinition } from "../kind-definition.ts";
+import { accessStatus, checkReviewAttributes } from "./access-status.ts";
+import { REVIEW } from "./self-subject-reviews.ts";
 
 export const SUBJECT_ACCESS_REVIEW: ReviewDefinition<SubjectAccessReview> = {
   ...REVIEW,

@@ -3,12 +3,12 @@
  * pkg/apis/autoscaling/validation).
  */
 import { errorText } from "@sagong/base";
-import { IDLE_TIMEOUT, parseIdleTimeoutMs } from "../../extensions/scale-to-zero.js";
-import type { HorizontalPodAutoscaler, HPAScalingRules } from "../../gen/autoscaling-v2.js";
-import { parseQuantity } from "../../meta/quantity.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkFieldsNotNegative, NOT_NEGATIVE } from "../../validation/validate-amount.js";
-import { validateMetrics, validateScaleTarget } from "./metric-rules.js";
+import { IDLE_TIMEOUT, parseIdleTimeoutMs } from "../../extensions/scale-to-zero.ts";
+import type { HorizontalPodAutoscaler, HPAScalingRules } from "../../gen/autoscaling-v2.ts";
+import { parseQuantity } from "../../meta/quantity.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { checkFieldsNotNegative, NOT_NEGATIVE } from "../../validation/validate-amount.ts";
+import { validateMetrics, validateScaleTarget } from "./metric-rules.ts";
 
 export function validateAutoscaler(
   { metadata, spec }: HorizontalPodAutoscaler,

@@ -5,8 +5,8 @@
  * what it has read.
  */
 import { isRecord, limitJsonDepth } from "@sagong/base";
-import { badRequest } from "../../api-status.js";
-import type { HorizontalPodAutoscaler as Old } from "../../gen/autoscaling-v1.js";
+import { badRequest } from "../../api-status.ts";
+import type { HorizontalPodAutoscaler as Old } from "../../gen/autoscaling-v1.ts";
 import type {
   HorizontalPodAutoscaler,
   HorizontalPodAutoscalerBehavior,
@@ -14,8 +14,8 @@ import type {
   HPAScalingRules,
   MetricSpec,
   MetricStatus,
-} from "../../gen/autoscaling-v2.js";
-import { toV2MetricSpec, type OldMetric, toV1Metric, toV2MetricStatus } from "./v1-metrics.js";
+} from "../../gen/autoscaling-v2.ts";
+import { toV2MetricSpec, type OldMetric, toV1Metric, toV2MetricStatus } from "./v1-metrics.ts";
 
 const PREFIX = "autoscaling.alpha.kubernetes.io";
 const METRICS = `${PREFIX}/metrics`;

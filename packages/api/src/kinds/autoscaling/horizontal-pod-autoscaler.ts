@@ -1,21 +1,21 @@
 /** Horizontal pod autoscalers. Served as v1 and v2, stored as v2. */
-import type { HorizontalPodAutoscaler as Old } from "../../gen/autoscaling-v1.js";
-import type { HorizontalPodAutoscaler, HPAScalingRules } from "../../gen/autoscaling-v2.js";
-import type { Resource } from "../../resource.js";
-import { HORIZONTAL_POD_AUTOSCALERS } from "../../resources.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, workloadStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateAutoscaler, validateAutoscalerStatus } from "./autoscaler-rules.js";
+import type { HorizontalPodAutoscaler as Old } from "../../gen/autoscaling-v1.ts";
+import type { HorizontalPodAutoscaler, HPAScalingRules } from "../../gen/autoscaling-v2.ts";
+import type { Resource } from "../../resource.ts";
+import { HORIZONTAL_POD_AUTOSCALERS } from "../../resources.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, workloadStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateAutoscaler, validateAutoscalerStatus } from "./autoscaler-rules.ts";
 import {
   toV2Autoscaler,
   cpuMetric,
   toV1Autoscaler,
   withoutFieldAnnotations,
-} from "./convert-autoscaler.js";
-import { targetsText } from "./metric-cells.js";
+} from "./convert-autoscaler.ts";
+import { targetsText } from "./metric-cells.ts";
 
 const DISCOVERED = {
   singular: "horizontalpodautoscaler",

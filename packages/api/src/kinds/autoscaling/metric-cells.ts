@@ -5,7 +5,7 @@ import type {
   MetricStatus,
   MetricTarget,
   MetricValueStatus,
-} from "../../gen/autoscaling-v2.js";
+} from "../../gen/autoscaling-v2.ts";
 
 const MAX_SHOWN = 2;
 const UNKNOWN = "<unknown>";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { FieldErrors } from "../../validation/field-errors.js";
-import { validateScaleTarget } from "./metric-rules.js";
+import { FieldErrors } from "../../validation/field-errors.ts";
+import { validateScaleTarget } from "./metric-rules.ts";
 
 it("validateScaleTarget() requires an API group, except for a ReplicationController", () => {
   const errorsOf = (kind: string, apiVersion?: string): readonly string[] => {

@@ -4,10 +4,10 @@ import type {
   MetricIdentifier,
   MetricSpec,
   MetricTarget,
-} from "../../gen/autoscaling-v2.js";
-import { dnsLabelError, pathSegmentErrors } from "../../meta/names.js";
-import { parseQuantity } from "../../meta/quantity.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+} from "../../gen/autoscaling-v2.ts";
+import { dnsLabelError, pathSegmentErrors } from "../../meta/names.ts";
+import { parseQuantity } from "../../meta/quantity.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 /** Maps each metric type to the field that holds its details. The checks run in this order. */
 const SOURCES = new Map([

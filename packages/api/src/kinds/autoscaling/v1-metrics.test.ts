@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { MetricSpec, MetricStatus } from "../../gen/autoscaling-v2.js";
-import { toV2MetricSpec, toV1Metric, toV2MetricStatus } from "./v1-metrics.js";
+import type { MetricSpec, MetricStatus } from "../../gen/autoscaling-v2.ts";
+import { toV2MetricSpec, toV1Metric, toV2MetricStatus } from "./v1-metrics.ts";
 
 const METRIC = { name: "queue", selector: { matchLabels: { of: "web" } } };
 const OBJECT = { apiVersion: "v1", kind: "Service", name: "web" };

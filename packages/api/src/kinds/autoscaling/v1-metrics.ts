@@ -10,8 +10,8 @@ import type {
   MetricStatus,
   MetricTarget,
   MetricValueStatus,
-} from "../../gen/autoscaling-v2.js";
-import type { LabelSelector } from "../../gen/meta-v1.js";
+} from "../../gen/autoscaling-v2.ts";
+import type { LabelSelector } from "../../gen/meta-v1.ts";
 
 const SOURCES = ["containerResource", "external", "object", "pods", "resource"] as const;
 type Source = (typeof SOURCES)[number];

@@ -1,10 +1,10 @@
 /** Validation of cron jobs (k8s.io/kubernetes pkg/apis/batch/validation). */
-import type { CronJob } from "../../gen/batch-v1.js";
-import { CronError, parseCronSchedule } from "../../meta/cron-schedule.js";
-import { isTimeZone } from "../../meta/time-zones.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkFieldsNotNegative } from "../../validation/validate-amount.js";
-import { validateJobSpec } from "./job-rules.js";
+import type { CronJob } from "../../gen/batch-v1.ts";
+import { CronError, parseCronSchedule } from "../../meta/cron-schedule.ts";
+import { isTimeZone } from "../../meta/time-zones.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { checkFieldsNotNegative } from "../../validation/validate-amount.ts";
+import { validateJobSpec } from "./job-rules.ts";
 
 const POLICIES = ["Allow", "Forbid", "Replace"];
 const COUNTS = ["startingDeadlineSeconds", "successfulJobsHistoryLimit", "failedJobsHistoryLimit"];

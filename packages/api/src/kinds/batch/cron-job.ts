@@ -1,14 +1,14 @@
 /** Cron jobs: a job at each time of a schedule. */
-import type { CronJob } from "../../gen/batch-v1.js";
-import { ageOf } from "../../meta/duration.js";
-import { CRON_JOBS } from "../../resources.js";
-import { AGE, booleanColumn, column, integerColumn, NAME, TEMPLATE_COLUMNS } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, workloadStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateCronJob, validateCronJobUpdate, validateNewCronJob } from "./cron-job-rules.js";
-import { cronJobWarnings } from "./job-warnings.js";
+import type { CronJob } from "../../gen/batch-v1.ts";
+import { ageOf } from "../../meta/duration.ts";
+import { CRON_JOBS } from "../../resources.ts";
+import { AGE, booleanColumn, column, integerColumn, NAME, TEMPLATE_COLUMNS } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, workloadStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateCronJob, validateCronJobUpdate, validateNewCronJob } from "./cron-job-rules.ts";
+import { cronJobWarnings } from "./job-warnings.ts";
 
 export const CRON_JOB: KindDefinition<CronJob> = {
   ...CRON_JOBS,

@@ -2,12 +2,12 @@
  * Validates a job's failure and success policies. They let a job fail before it has used all
  * retries, or complete before all pods have succeeded.
  */
-import type { JobSpec, PodFailurePolicyRule, SuccessPolicyRule } from "../../gen/batch-v1.js";
-import { findBy, indexIn } from "../../list-search.js";
-import { qualifiedNameError } from "../../meta/names.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkNotNegative } from "../../validation/validate-amount.js";
-import { countIndexes, indexesError } from "./job-indexes.js";
+import type { JobSpec, PodFailurePolicyRule, SuccessPolicyRule } from "../../gen/batch-v1.ts";
+import { findBy, indexIn } from "../../list-search.ts";
+import { qualifiedNameError } from "../../meta/names.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { checkNotNegative } from "../../validation/validate-amount.ts";
+import { countIndexes, indexesError } from "./job-indexes.ts";
 
 const MAX_RULES = 20;
 const MAX_CONDITIONS = 20;

@@ -1,12 +1,12 @@
 /** Validation of jobs and of the job templates of cron jobs (k8s.io/kubernetes pkg/apis/batch/validation). */
-import type { Job, JobSpec } from "../../gen/batch-v1.js";
-import { dnsLabelError, dnsSubdomainError } from "../../meta/names.js";
-import { matchesLabels } from "../../selectors/label-selector.js";
-import { checkPodTemplate } from "../../types/pod-template.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkFieldsNotNegative } from "../../validation/validate-amount.js";
-import { CONTROLLER_UID_LABELS, JOB_NAME_LABELS } from "./job-labels.js";
-import { validateFailurePolicy, validateSuccessPolicy } from "./job-policy-rules.js";
+import type { Job, JobSpec } from "../../gen/batch-v1.ts";
+import { dnsLabelError, dnsSubdomainError } from "../../meta/names.ts";
+import { matchesLabels } from "../../selectors/label-selector.ts";
+import { checkPodTemplate } from "../../types/pod-template.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { checkFieldsNotNegative } from "../../validation/validate-amount.ts";
+import { CONTROLLER_UID_LABELS, JOB_NAME_LABELS } from "./job-labels.ts";
+import { validateFailurePolicy, validateSuccessPolicy } from "./job-policy-rules.ts";
 
 export function validateJob(job: Job, errors: FieldErrors): void {
   const { spec } = job;

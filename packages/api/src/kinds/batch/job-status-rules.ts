@@ -2,10 +2,10 @@
  * Validation of a job's status: which fields and conditions can occur together (k8s.io/kubernetes
  * pkg/apis/batch/validation).
  */
-import type { Job, JobSpec, JobStatus } from "../../gen/batch-v1.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkFieldsNotNegative } from "../../validation/validate-amount.js";
-import { IndexError, indexesError, indexRanges } from "./job-indexes.js";
+import type { Job, JobSpec, JobStatus } from "../../gen/batch-v1.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { checkFieldsNotNegative } from "../../validation/validate-amount.ts";
+import { IndexError, indexesError, indexRanges } from "./job-indexes.ts";
 
 export function hasCondition({ conditions = [] }: JobStatus, wanted: string): boolean {
   return conditions.some(({ type, status }) => type === wanted && status === "True");

@@ -1,10 +1,10 @@
 /** Validation of changes to a job: immutable fields, and fields that can change while the job is suspended. */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { Job, JobSpec } from "../../gen/batch-v1.js";
-import type { Container, PodTemplateSpec } from "../../gen/core-v1.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkImmutable } from "../../validation/validate-amount.js";
-import { hasCondition } from "./job-status-rules.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { Job, JobSpec } from "../../gen/batch-v1.ts";
+import type { Container, PodTemplateSpec } from "../../gen/core-v1.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { checkImmutable } from "../../validation/validate-amount.ts";
+import { hasCondition } from "./job-status-rules.ts";
 
 const FIXED = [
   "selector",

@@ -1,8 +1,8 @@
 /** Warnings about jobs, and about the jobs of cron jobs. */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { CronJob, Job, JobSpec } from "../../gen/batch-v1.js";
-import { podWarnings } from "../../types/pod-warnings.js";
-import { podNameWarnings } from "../strategies.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { CronJob, Job, JobSpec } from "../../gen/batch-v1.ts";
+import { podWarnings } from "../../types/pod-warnings.ts";
+import { podNameWarnings } from "../strategies.ts";
 
 export function jobWarnings(now: Job, before: Job | undefined): string[] {
   return [

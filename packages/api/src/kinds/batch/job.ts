@@ -1,17 +1,17 @@
 /** Jobs: pods that run until enough of them have succeeded. */
-import type { Job, JobSpec } from "../../gen/batch-v1.js";
-import { humanDuration } from "../../meta/duration.js";
-import { JOBS } from "../../resources.js";
-import { AGE, column, NAME, TEMPLATE_COLUMNS } from "../columns.js";
-import type { KindDefinition, WriteStrategy } from "../kind-definition.js";
-import { METADATA_ONLY, workloadStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { CONTROLLER_UID_LABELS, JOB_NAME_LABELS } from "./job-labels.js";
-import { validateJob } from "./job-rules.js";
-import { hasCondition, validateJobStatus } from "./job-status-rules.js";
-import { validateJobUpdate } from "./job-update.js";
-import { jobWarnings } from "./job-warnings.js";
+import type { Job, JobSpec } from "../../gen/batch-v1.ts";
+import { humanDuration } from "../../meta/duration.ts";
+import { JOBS } from "../../resources.ts";
+import { AGE, column, NAME, TEMPLATE_COLUMNS } from "../columns.ts";
+import type { KindDefinition, WriteStrategy } from "../kind-definition.ts";
+import { METADATA_ONLY, workloadStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { CONTROLLER_UID_LABELS, JOB_NAME_LABELS } from "./job-labels.ts";
+import { validateJob } from "./job-rules.ts";
+import { hasCondition, validateJobStatus } from "./job-status-rules.ts";
+import { validateJobUpdate } from "./job-update.ts";
+import { jobWarnings } from "./job-warnings.ts";
 
 const WORKLOAD = workloadStrategy<Job>();
 

@@ -1,14 +1,14 @@
 /** Validation of a certificate signing request (k8s.io/kubernetes pkg/apis/certificates/validation). */
-import { decodeBase64 } from "../../codec/base64.js";
-import { equalTrees } from "../../codec/json-tree.js";
+import { decodeBase64 } from "../../codec/base64.ts";
+import { equalTrees } from "../../codec/json-tree.ts";
 import type {
   CertificateSigningRequest,
   CertificateSigningRequestCondition,
-} from "../../gen/certificates-v1.js";
-import { findBy } from "../../list-search.js";
-import type { Given } from "../../resource.js";
-import { checkSignerName } from "../../types/signers.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+} from "../../gen/certificates-v1.ts";
+import { findBy } from "../../list-search.ts";
+import type { Given } from "../../resource.ts";
+import { checkSignerName } from "../../types/signers.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 const USAGES = [
   "any",

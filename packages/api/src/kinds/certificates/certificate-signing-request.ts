@@ -5,21 +5,21 @@
 import type {
   CertificateSigningRequest,
   CertificateSigningRequestCondition,
-} from "../../gen/certificates-v1.js";
-import { findBy, indexIn } from "../../list-search.js";
-import { humanDuration } from "../../meta/duration.js";
-import type { KubeObject } from "../../resource.js";
-import { CERTIFICATE_SIGNING_REQUESTS } from "../../resources.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition, SubresourceContext, Subresource } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatusStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+} from "../../gen/certificates-v1.ts";
+import { findBy, indexIn } from "../../list-search.ts";
+import { humanDuration } from "../../meta/duration.ts";
+import type { KubeObject } from "../../resource.ts";
+import { CERTIFICATE_SIGNING_REQUESTS } from "../../resources.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition, SubresourceContext, Subresource } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, specAndStatusStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 import {
   isDecision,
   validateApproval,
   validateRequest,
   validateRequestStatus,
-} from "./certificate-signing-request-rules.js";
+} from "./certificate-signing-request-rules.ts";
 
 type Part = Subresource<CertificateSigningRequest>;
 

@@ -1,14 +1,14 @@
 /** Trust bundles: CA certificates that pods can mount. Admission parses the certificates. */
-import type { ClusterTrustBundle } from "../../gen/certificates-v1.js";
-import { exceedsByteLimit } from "../../meta/byte-size.js";
-import type { Given } from "../../resource.js";
-import { CLUSTER_TRUST_BUNDLES } from "../../resources.js";
-import { checkSignerName, trustBundleNameErrors } from "../../types/signers.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { clientOwnedStrategy, METADATA_ONLY, NO_WARNINGS } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+import type { ClusterTrustBundle } from "../../gen/certificates-v1.ts";
+import { exceedsByteLimit } from "../../meta/byte-size.ts";
+import type { Given } from "../../resource.ts";
+import { CLUSTER_TRUST_BUNDLES } from "../../resources.ts";
+import { checkSignerName, trustBundleNameErrors } from "../../types/signers.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { clientOwnedStrategy, METADATA_ONLY, NO_WARNINGS } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 
 const MAX_BUNDLE_BYTES = 1_024 * 1_024;
 

@@ -2,29 +2,29 @@
  * Requests for pod certificates. A node creates a request, and a signer answers it once. Admission
  * checks keys and certificates (k8s.io/kubernetes pkg/apis/certificates/validation).
  */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { PodCertificateRequest } from "../../gen/certificates-v1.js";
-import { dnsSubdomainErrors } from "../../meta/names.js";
-import type { Given } from "../../resource.js";
-import { POD_CERTIFICATE_REQUESTS } from "../../resources.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { PodCertificateRequest } from "../../gen/certificates-v1.ts";
+import { dnsSubdomainErrors } from "../../meta/names.ts";
+import type { Given } from "../../resource.ts";
+import { POD_CERTIFICATE_REQUESTS } from "../../resources.ts";
 import {
   checkSignerName,
   checkUserAnnotations,
   maxCertificateSeconds,
   POD_CERTIFICATE_SECONDS,
-} from "../../types/signers.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { validateConditions } from "../../validation/validate-conditions.js";
-import { column, labelsText, NAME, wideColumn } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
+} from "../../types/signers.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { validateConditions } from "../../validation/validate-conditions.ts";
+import { column, labelsText, NAME, wideColumn } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
 import {
   METADATA_ONLY,
   NO_WARNINGS,
   specAndStatusStrategy,
   withMetadataOf,
-} from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+} from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 
 const ANSWERS = ["Issued", "Denied", "Failed"];
 const MAX_UID_BYTES = 128;

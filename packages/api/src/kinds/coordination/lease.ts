@@ -1,11 +1,11 @@
-import type { Lease, LeaseSpec } from "../../gen/coordination-v1.js";
-import { LEASES } from "../../resources.js";
-import { checkFields, checkPositive } from "../../validation/checks.js";
-import { checkNotNegative } from "../../validation/validate-amount.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+import type { Lease, LeaseSpec } from "../../gen/coordination-v1.ts";
+import { LEASES } from "../../resources.ts";
+import { checkFields, checkPositive } from "../../validation/checks.ts";
+import { checkNotNegative } from "../../validation/validate-amount.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 
 const SPEC = checkFields<LeaseSpec>({
   leaseDurationSeconds: checkPositive,

@@ -1,7 +1,7 @@
 /** Bindings are the older way to assign a pod to a node. The Binding object has the pod's name. */
-import type { Binding } from "../../gen/core-v1.js";
-import { PODS } from "../../resources.js";
-import type { ActionDefinition } from "../kind-definition.js";
+import type { Binding } from "../../gen/core-v1.ts";
+import { PODS } from "../../resources.ts";
+import type { ActionDefinition } from "../kind-definition.ts";
 
 export const BINDING_OF_POD: ActionDefinition<Binding> = {
   group: "",

@@ -1,8 +1,8 @@
 /** Component statuses: the health of the control plane's components. Read-only. */
-import type { ComponentStatus } from "../../gen/core-v1.js";
-import { column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
+import type { ComponentStatus } from "../../gen/core-v1.ts";
+import { column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
 
 export const COMPONENT_STATUS: KindDefinition<ComponentStatus> = {
   group: "",

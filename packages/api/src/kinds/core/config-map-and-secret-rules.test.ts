@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { ConfigMap, Secret } from "../../gen/core-v1.js";
-import { errorsOf } from "../../testing/kind-errors.js";
-import { CONFIG_MAP } from "./config-map.js";
-import { SECRET } from "./secret.js";
+import type { ConfigMap, Secret } from "../../gen/core-v1.ts";
+import { errorsOf } from "../../testing/kind-errors.ts";
+import { CONFIG_MAP } from "./config-map.ts";
+import { SECRET } from "./secret.ts";
 
 const metadata = { name: "x", namespace: "default" };
 const STAYS = "Forbidden: field is immutable when `immutable` is set";

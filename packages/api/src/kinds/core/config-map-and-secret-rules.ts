@@ -1,12 +1,12 @@
 /** Validation of config maps and secrets: keys, sizes, required keys of a secret's type, and immutable data. */
 import { decodeUtf8, limitJsonDepth } from "@sagong/base";
-import { base64ByteLength, decodeBase64 } from "../../codec/base64.js";
-import { equalTrees } from "../../codec/json-tree.js";
-import type { ConfigMap, Secret } from "../../gen/core-v1.js";
-import { exceedsByteLimit } from "../../meta/byte-size.js";
-import { configKeyErrors } from "../../meta/formats.js";
-import { checkFormat } from "../../validation/checks.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+import { base64ByteLength, decodeBase64 } from "../../codec/base64.ts";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { ConfigMap, Secret } from "../../gen/core-v1.ts";
+import { exceedsByteLimit } from "../../meta/byte-size.ts";
+import { configKeyErrors } from "../../meta/formats.ts";
+import { checkFormat } from "../../validation/checks.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 /** Maximum size of an object's data: 1 MiB. */
 const MAX_BYTES = 1024 * 1024;

@@ -1,10 +1,10 @@
-import type { ConfigMap } from "../../gen/core-v1.js";
-import { CONFIG_MAPS } from "../../resources.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateConfigMap, validateConfigMapUpdate } from "./config-map-and-secret-rules.js";
+import type { ConfigMap } from "../../gen/core-v1.ts";
+import { CONFIG_MAPS } from "../../resources.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateConfigMap, validateConfigMapUpdate } from "./config-map-and-secret-rules.ts";
 
 export const CONFIG_MAP: KindDefinition<ConfigMap> = {
   ...CONFIG_MAPS,

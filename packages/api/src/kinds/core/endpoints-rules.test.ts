@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { Endpoints, EndpointSubset } from "../../gen/core-v1.js";
-import type { EndpointSlice } from "../../gen/discovery-v1.js";
-import { errorsOf } from "../../testing/kind-errors.js";
-import { ENDPOINT_SLICE } from "../discovery/endpoint-slice.js";
-import { ENDPOINTS } from "./endpoints.js";
+import type { Endpoints, EndpointSubset } from "../../gen/core-v1.ts";
+import type { EndpointSlice } from "../../gen/discovery-v1.ts";
+import { errorsOf } from "../../testing/kind-errors.ts";
+import { ENDPOINT_SLICE } from "../discovery/endpoint-slice.ts";
+import { ENDPOINTS } from "./endpoints.ts";
 
 const metadata = { name: "e", namespace: "default" };
 const PORT = "must be between 1 and 65535, inclusive";

@@ -4,11 +4,11 @@ import type {
   EndpointPort,
   Endpoints,
   EndpointSubset,
-} from "../../gen/core-v1.js";
-import { ipFamilyOf } from "../../meta/ip-address.js";
-import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from "../../meta/names.js";
-import { checkEndpointIp, checkIp } from "../../types/address.js";
-import { checkPortReference, PROTOCOLS } from "../../types/container-port.js";
+} from "../../gen/core-v1.ts";
+import { ipFamilyOf } from "../../meta/ip-address.ts";
+import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from "../../meta/names.ts";
+import { checkEndpointIp, checkIp } from "../../types/address.ts";
+import { checkPortReference, PROTOCOLS } from "../../types/container-port.ts";
 import {
   combineChecks,
   type Check,
@@ -18,8 +18,8 @@ import {
   isEmpty,
   oneOf,
   checkEvenIfMissing,
-} from "../../validation/checks.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+} from "../../validation/checks.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 const ADDRESSES = checkEach(
   checkFields<EndpointAddress>({

@@ -1,12 +1,12 @@
 import { hostAndPort } from "@sagong/base";
-import type { Endpoints } from "../../gen/core-v1.js";
-import { ENDPOINTS as RESOURCE } from "../../resources.js";
-import { ipWarnings } from "../../types/address-warnings.js";
-import { AGE, column, abbreviatedListText, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateEndpoints } from "./endpoints-rules.js";
+import type { Endpoints } from "../../gen/core-v1.ts";
+import { ENDPOINTS as RESOURCE } from "../../resources.ts";
+import { ipWarnings } from "../../types/address-warnings.ts";
+import { AGE, column, abbreviatedListText, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateEndpoints } from "./endpoints-rules.ts";
 
 export const ENDPOINTS: KindDefinition<Endpoints> = {
   ...RESOURCE,

@@ -3,10 +3,10 @@
  * events.k8s.io/v1 have stricter rules than writes through the core group, which old clients use
  * (kubernetes: validation of events).
  */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { Event } from "../../gen/core-v1.js";
-import { qualifiedNameError } from "../../meta/names.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { Event } from "../../gen/core-v1.ts";
+import { qualifiedNameError } from "../../meta/names.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 const MAX_REPORTING_INSTANCE = 128;
 const MAX_ACTION = 128;

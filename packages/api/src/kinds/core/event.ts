@@ -1,13 +1,13 @@
 /** Events, served in the core group and in events.k8s.io (`../events/event.ts`). */
-import type { Event } from "../../gen/core-v1.js";
-import { ageOf } from "../../meta/duration.js";
-import { EVENTS } from "../../resources.js";
-import type { SelectableField } from "../../selectors/field-selector.js";
-import { column, wideColumn } from "../columns.js";
-import type { Column, KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateCoreEvent } from "./event-rules.js";
+import type { Event } from "../../gen/core-v1.ts";
+import { ageOf } from "../../meta/duration.ts";
+import { EVENTS } from "../../resources.ts";
+import type { SelectableField } from "../../selectors/field-selector.ts";
+import { column, wideColumn } from "../columns.ts";
+import type { Column, KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateCoreEvent } from "./event-rules.ts";
 
 /** The default of kube-apiserver's --event-ttl. */
 export const EVENT_TTL_SECONDS = 3_600;

@@ -1,13 +1,13 @@
 /** Validates limit ranges, which set limits and defaults for the requests of pods and claims. */
-import type { LimitRange, LimitRangeItem } from "../../gen/core-v1.js";
-import { qualifiedNameErrors } from "../../meta/names.js";
+import type { LimitRange, LimitRangeItem } from "../../gen/core-v1.ts";
+import { qualifiedNameErrors } from "../../meta/names.ts";
 import {
   checkContainerResource,
   checkResourceName,
   canBeOvercommitted,
-} from "../../types/resource-name.js";
-import { amountOf } from "../../types/resource-requirements.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+} from "../../types/resource-name.ts";
+import { amountOf } from "../../types/resource-requirements.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 const TYPES = ["Pod", "Container", "PersistentVolumeClaim"];
 const LISTS = ["max", "min", "default", "defaultRequest", "maxLimitRequestRatio"] as const;

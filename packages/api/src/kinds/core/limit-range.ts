@@ -1,11 +1,11 @@
 /** Limit ranges: limits and defaults for the requests of single pods and claims in a namespace. */
-import type { LimitRange, LimitRangeItem } from "../../gen/core-v1.js";
-import { LIMIT_RANGES } from "../../resources.js";
-import { CREATED_AT, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateLimits } from "./limit-range-rules.js";
+import type { LimitRange, LimitRangeItem } from "../../gen/core-v1.ts";
+import { LIMIT_RANGES } from "../../resources.ts";
+import { CREATED_AT, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateLimits } from "./limit-range-rules.ts";
 
 export const LIMIT_RANGE: KindDefinition<LimitRange> = {
   ...LIMIT_RANGES,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Pod } from "../../gen/core-v1.js";
-import { withMatchedLabels } from "./match-label-keys.js";
+import type { Pod } from "../../gen/core-v1.ts";
+import { withMatchedLabels } from "./match-label-keys.ts";
 
 const labelSelector = { matchLabels: { app: "web" } };
 const term = {

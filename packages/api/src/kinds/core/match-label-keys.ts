@@ -3,10 +3,10 @@
  * using the pod's current label values (KEP-3633, KEP-3243). The scheduler therefore needs no
  * support for these fields, and later label changes have no effect. Pure.
  */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { Pod, PodAffinityTerm } from "../../gen/core-v1.js";
-import type { LabelSelectorRequirement } from "../../gen/meta-v1.js";
-import type { WithLabelKeys } from "../../types/label-keys.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { Pod, PodAffinityTerm } from "../../gen/core-v1.ts";
+import type { LabelSelectorRequirement } from "../../gen/meta-v1.ts";
+import type { WithLabelKeys } from "../../types/label-keys.ts";
 
 type Expressions = readonly LabelSelectorRequirement[];
 /** Returns the expressions of a selector, given its present ones and those of its label keys. */

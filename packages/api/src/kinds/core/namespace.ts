@@ -2,19 +2,19 @@
  * Namespaces. A finalizer keeps a deleted namespace until its contents are gone. Each namespace has
  * a label with its name.
  */
-import { invalid } from "../../api-status.js";
-import type { Namespace } from "../../gen/core-v1.js";
-import { qualifiedNameErrors } from "../../meta/names.js";
-import type { KubeObject } from "../../resource.js";
-import { NAMESPACES } from "../../resources.js";
-import { checkFormat } from "../../validation/checks.js";
-import { FieldErrors } from "../../validation/field-errors.js";
-import { checkFinalizerDomain } from "../../validation/validate-meta.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition, WriteStrategy, Subresource } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, specAndStatusStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+import { invalid } from "../../api-status.ts";
+import type { Namespace } from "../../gen/core-v1.ts";
+import { qualifiedNameErrors } from "../../meta/names.ts";
+import type { KubeObject } from "../../resource.ts";
+import { NAMESPACES } from "../../resources.ts";
+import { checkFormat } from "../../validation/checks.ts";
+import { FieldErrors } from "../../validation/field-errors.ts";
+import { checkFinalizerDomain } from "../../validation/validate-meta.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition, WriteStrategy, Subresource } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, specAndStatusStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 
 const FINALIZERS = ["kubernetes"];
 

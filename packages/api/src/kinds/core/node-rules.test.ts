@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { Node } from "../../gen/core-v1.js";
-import { errorsOf } from "../../testing/kind-errors.js";
-import { NAME_PART } from "../../testing/name-forms.js";
-import { NODE } from "./node.js";
+import type { Node } from "../../gen/core-v1.ts";
+import { errorsOf } from "../../testing/kind-errors.ts";
+import { NAME_PART } from "../../testing/name-forms.ts";
+import { NODE } from "./node.ts";
 
 const node = (spec: Node["spec"]): Node => ({ metadata: { name: "n" }, spec });
 const effect = "NoSchedule";

@@ -1,9 +1,9 @@
 /** Validation of nodes: taints, pod networks and status (k8s.io/kubernetes ValidateNode). */
-import type { Node } from "../../gen/core-v1.js";
-import { legacyRangeError, parseRange } from "../../meta/ip-range.js";
-import { checkAmount } from "../../types/resource-requirements.js";
-import { checkTaints } from "../../types/toleration.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+import type { Node } from "../../gen/core-v1.ts";
+import { legacyRangeError, parseRange } from "../../meta/ip-range.ts";
+import { checkAmount } from "../../types/resource-requirements.ts";
+import { checkTaints } from "../../types/toleration.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 export function validateNode(node: Node, errors: FieldErrors): void {
   const { taints, podCIDRs: networks = [] } = node.spec ?? {};

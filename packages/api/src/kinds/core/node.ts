@@ -1,14 +1,14 @@
 /** Nodes. The node agent writes a node's status and labels, and the scheduler reads them. */
-import type { Node } from "../../gen/core-v1.js";
-import { NODES } from "../../resources.js";
-import { rangeWarnings } from "../../types/address-warnings.js";
-import { syncSingularAndPlural } from "../../types/singular-and-plural-fields.js";
-import { AGE, column, listText, NAME, wideColumn } from "../columns.js";
-import type { Column, KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.js";
-import { proxySubresource, statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateNode, validateNodeStatus, validateNodeUpdate } from "./node-rules.js";
+import type { Node } from "../../gen/core-v1.ts";
+import { NODES } from "../../resources.ts";
+import { rangeWarnings } from "../../types/address-warnings.ts";
+import { syncSingularAndPlural } from "../../types/singular-and-plural-fields.ts";
+import { AGE, column, listText, NAME, wideColumn } from "../columns.ts";
+import type { Column, KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.ts";
+import { proxySubresource, statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateNode, validateNodeStatus, validateNodeUpdate } from "./node-rules.ts";
 
 /** Node roles come from labels. Each role has its own label, or is the value of a legacy label. */
 const ROLE = "node-role.kubernetes.io/";

@@ -2,12 +2,12 @@
  * Validation of persistent volume claims. The spec is immutable, except that a bound claim can
  * request more storage.
  */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { PersistentVolumeClaim } from "../../gen/core-v1.js";
-import { checkClaimSpec } from "../../types/persistent-volume-claim-spec.js";
-import { amountOf } from "../../types/resource-requirements.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkImmutable } from "../../validation/validate-amount.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { PersistentVolumeClaim } from "../../gen/core-v1.ts";
+import { checkClaimSpec } from "../../types/persistent-volume-claim-spec.ts";
+import { amountOf } from "../../types/resource-requirements.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { checkImmutable } from "../../validation/validate-amount.ts";
 
 export function validateClaim({ spec = {} }: PersistentVolumeClaim, errors: FieldErrors): void {
   checkClaimSpec(spec, "spec", errors);

@@ -2,17 +2,17 @@
  * Persistent volume claims describe the volume that a pod needs, independent of the underlying
  * storage.
  */
-import type { PersistentVolumeClaim } from "../../gen/core-v1.js";
-import { PERSISTENT_VOLUME_CLAIMS } from "../../resources.js";
-import { classNameOf } from "../../types/storage-class-name.js";
-import { claimWarnings, deprecatedAnnotationWarnings } from "../../types/volume-warnings.js";
-import { AGE, column, NAME, wideColumn } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { accessModesText } from "./access-modes.js";
-import { validateClaim, validateClaimUpdate } from "./persistent-volume-claim-rules.js";
+import type { PersistentVolumeClaim } from "../../gen/core-v1.ts";
+import { PERSISTENT_VOLUME_CLAIMS } from "../../resources.ts";
+import { classNameOf } from "../../types/storage-class-name.ts";
+import { claimWarnings, deprecatedAnnotationWarnings } from "../../types/volume-warnings.ts";
+import { AGE, column, NAME, wideColumn } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { accessModesText } from "./access-modes.ts";
+import { validateClaim, validateClaimUpdate } from "./persistent-volume-claim-rules.ts";
 
 export const PERSISTENT_VOLUME_CLAIM: KindDefinition<PersistentVolumeClaim> = {
   ...PERSISTENT_VOLUME_CLAIMS,

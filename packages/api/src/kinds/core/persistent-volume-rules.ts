@@ -1,18 +1,18 @@
 /** Validation of persistent volumes (k8s.io/kubernetes ValidatePersistentVolume and its updates). */
-import { equalTrees } from "../../codec/json-tree.js";
+import { equalTrees } from "../../codec/json-tree.ts";
 import type {
   CSIPersistentVolumeSource,
   LocalVolumeSource,
   PersistentVolume,
   PersistentVolumeSpec,
   VolumeNodeAffinity,
-} from "../../gen/core-v1.js";
-import { parentSegmentErrors } from "../../meta/formats.js";
-import { dnsSubdomainErrors } from "../../meta/names.js";
-import { checkNodeSelector } from "../../types/affinity.js";
-import { checkAccessModes } from "../../types/persistent-volume-claim-spec.js";
-import { amountOf } from "../../types/resource-requirements.js";
-import { checkCsiDriver, checkHostPath, checkNfs } from "../../types/volume-source.js";
+} from "../../gen/core-v1.ts";
+import { parentSegmentErrors } from "../../meta/formats.ts";
+import { dnsSubdomainErrors } from "../../meta/names.ts";
+import { checkNodeSelector } from "../../types/affinity.ts";
+import { checkAccessModes } from "../../types/persistent-volume-claim-spec.ts";
+import { amountOf } from "../../types/resource-requirements.ts";
+import { checkCsiDriver, checkHostPath, checkNfs } from "../../types/volume-source.ts";
 import {
   combineChecks,
   type Check,
@@ -21,9 +21,9 @@ import {
   oneOf,
   required,
   checkExactlyOne,
-} from "../../validation/checks.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkImmutable } from "../../validation/validate-amount.js";
+} from "../../validation/checks.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { checkImmutable } from "../../validation/validate-amount.ts";
 
 const ANY: Check<unknown> = () => {};
 

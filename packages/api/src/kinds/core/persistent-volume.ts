@@ -1,16 +1,16 @@
 /** Persistent volumes: storage that outlives the pods that use it. */
-import type { PersistentVolume, Volume } from "../../gen/core-v1.js";
-import { PERSISTENT_VOLUMES } from "../../resources.js";
-import { nodeTermWarnings } from "../../types/deprecated-node-labels.js";
-import { classNameOf } from "../../types/storage-class-name.js";
-import { deprecatedAnnotationWarnings, volumeWarnings } from "../../types/volume-warnings.js";
-import { AGE, column, NAME, wideColumn } from "../columns.js";
-import type { KindDefinition, Subresource } from "../kind-definition.js";
-import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { accessModesText } from "./access-modes.js";
-import { validateVolume, validateVolumeUpdate } from "./persistent-volume-rules.js";
+import type { PersistentVolume, Volume } from "../../gen/core-v1.ts";
+import { PERSISTENT_VOLUMES } from "../../resources.ts";
+import { nodeTermWarnings } from "../../types/deprecated-node-labels.ts";
+import { classNameOf } from "../../types/storage-class-name.ts";
+import { deprecatedAnnotationWarnings, volumeWarnings } from "../../types/volume-warnings.ts";
+import { AGE, column, NAME, wideColumn } from "../columns.ts";
+import type { KindDefinition, Subresource } from "../kind-definition.ts";
+import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { accessModesText } from "./access-modes.ts";
+import { validateVolume, validateVolumeUpdate } from "./persistent-volume-rules.ts";
 
 /** Warning for the deprecated reclaim policy. */
 const RECYCLED =

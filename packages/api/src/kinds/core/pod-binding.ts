@@ -1,9 +1,9 @@
 /** pods/binding: assigns a pending pod to a node, once. Writes the node's name and the condition together. */
-import { badRequest, conflict } from "../../api-status.js";
-import type { Binding, Pod } from "../../gen/core-v1.js";
-import type { KubeObject } from "../../resource.js";
-import type { Subresource } from "../kind-definition.js";
-import { withCondition } from "./pod-condition.js";
+import { badRequest, conflict } from "../../api-status.ts";
+import type { Binding, Pod } from "../../gen/core-v1.ts";
+import type { KubeObject } from "../../resource.ts";
+import type { Subresource } from "../kind-definition.ts";
+import { withCondition } from "./pod-condition.ts";
 
 export const BINDING: Subresource<Pod> = {
   name: "binding",

@@ -4,9 +4,9 @@ import type {
   ContainerStateTerminated,
   ContainerStatus,
   Pod,
-} from "../../gen/core-v1.js";
-import { findBy } from "../../list-search.js";
-import { humanDuration } from "../../meta/duration.js";
+} from "../../gen/core-v1.ts";
+import { findBy } from "../../list-search.ts";
+import { humanDuration } from "../../meta/duration.ts";
 
 /** The number of ready containers and of all containers, including sidecars. */
 export function readyText(pod: Pod): string {

@@ -1,4 +1,4 @@
-import type { Pod, PodCondition } from "../../gen/core-v1.js";
+import type { Pod, PodCondition } from "../../gen/core-v1.ts";
 
 /**
  * Replaces the pod's condition of the same type. `lastTransitionTime` changes only if the

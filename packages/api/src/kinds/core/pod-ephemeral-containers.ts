@@ -3,13 +3,13 @@
  * Existing containers cannot be changed or removed (ValidatePodEphemeralContainersUpdate). The
  * container type's rules check their fields.
  */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { Pod } from "../../gen/core-v1.js";
-import { findBy } from "../../list-search.js";
-import type { KubeObject } from "../../resource.js";
-import { MIRROR_ANNOTATION } from "../../types/mirror-pod.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import type { Subresource } from "../kind-definition.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { Pod } from "../../gen/core-v1.ts";
+import { findBy } from "../../list-search.ts";
+import type { KubeObject } from "../../resource.ts";
+import { MIRROR_ANNOTATION } from "../../types/mirror-pod.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import type { Subresource } from "../kind-definition.ts";
 
 export const EPHEMERAL_CONTAINERS: Subresource<Pod> = {
   name: "ephemeralcontainers",

@@ -3,12 +3,12 @@
  * desired resources. The node decides whether a running pod gets them, and reports the result in
  * the status.
  */
-import type { Container, Pod } from "../../gen/core-v1.js";
-import { qosClass } from "../../pod-qos.js";
-import type { KubeObject } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import type { Subresource } from "../kind-definition.js";
-import { MIRROR_ANNOTATION } from "../../types/mirror-pod.js";
+import type { Container, Pod } from "../../gen/core-v1.ts";
+import { qosClass } from "../../pod-qos.ts";
+import type { KubeObject } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import type { Subresource } from "../kind-definition.ts";
+import { MIRROR_ANNOTATION } from "../../types/mirror-pod.ts";
 
 export const RESIZE: Subresource<Pod> = {
   name: "resize",

@@ -2,10 +2,10 @@
  * Validation of pods, in addition to the rules that also apply to templates (k8s.io/kubernetes
  * ValidatePodCreate).
  */
-import type { Pod } from "../../gen/core-v1.js";
-import { checkPodAnnotations } from "../../types/pod-annotations.js";
-import { checkPodSpec } from "../../types/pod-spec.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+import type { Pod } from "../../gen/core-v1.ts";
+import { checkPodAnnotations } from "../../types/pod-annotations.ts";
+import { checkPodSpec } from "../../types/pod-spec.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 export function validatePod({ metadata, spec }: Pod, errors: FieldErrors): void {
   const { name = "", annotations } = metadata;

@@ -1,11 +1,11 @@
 /** Validation of a pod's status (pkg/apis/core/validation, ValidatePodStatusUpdate). */
-import type { ContainerStatus, Pod } from "../../gen/core-v1.js";
-import { findBy } from "../../list-search.js";
-import { mayRestartAll } from "../../types/container.js";
-import { ipFamilyOf } from "../../meta/ip-address.js";
-import { legacyIpError } from "../../meta/ip-range.js";
-import { dnsSubdomainError, qualifiedNameError } from "../../meta/names.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+import type { ContainerStatus, Pod } from "../../gen/core-v1.ts";
+import { findBy } from "../../list-search.ts";
+import { mayRestartAll } from "../../types/container.ts";
+import { ipFamilyOf } from "../../meta/ip-address.ts";
+import { legacyIpError } from "../../meta/ip-range.ts";
+import { dnsSubdomainError, qualifiedNameError } from "../../meta/names.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 type PodStatus = NonNullable<Pod["status"]>;
 

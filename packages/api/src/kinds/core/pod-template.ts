@@ -1,11 +1,11 @@
 /** Standalone pod templates, for controllers that refer to one. */
-import type { PodTemplate } from "../../gen/core-v1.js";
-import { POD_TEMPLATES } from "../../resources.js";
-import { checkPodTemplate } from "../../types/pod-template.js";
-import { column, labelsText, listText, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, clientOwnedStrategy, templateWarnings } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+import type { PodTemplate } from "../../gen/core-v1.ts";
+import { POD_TEMPLATES } from "../../resources.ts";
+import { checkPodTemplate } from "../../types/pod-template.ts";
+import { column, labelsText, listText, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, clientOwnedStrategy, templateWarnings } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 
 export const POD_TEMPLATE: KindDefinition<PodTemplate> = {
   ...POD_TEMPLATES,

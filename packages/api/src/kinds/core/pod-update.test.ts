@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { errorsOf } from "../../testing/kind-errors.js";
-import type { Pod, PodSpec } from "../../gen/core-v1.js";
-import { POD } from "./pod.js";
+import { errorsOf } from "../../testing/kind-errors.ts";
+import type { Pod, PodSpec } from "../../gen/core-v1.ts";
+import { POD } from "./pod.ts";
 
 const MAIN = { name: "main", image: "none" };
 const pod = (spec: Partial<PodSpec>): Pod => ({

@@ -3,7 +3,7 @@
  * containers and a few other fields. While a scheduling gate holds the pod, its placement can
  * change too.
  */
-import { equalTrees } from "../../codec/json-tree.js";
+import { equalTrees } from "../../codec/json-tree.ts";
 import type {
   Container,
   NodeAffinity,
@@ -11,9 +11,9 @@ import type {
   Pod,
   PodSpec,
   Toleration,
-} from "../../gen/core-v1.js";
-import { checkPodAnnotationUpdate } from "../../types/pod-annotations.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+} from "../../gen/core-v1.ts";
+import { checkPodAnnotationUpdate } from "../../types/pod-annotations.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 const FIXED =
   "pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)";

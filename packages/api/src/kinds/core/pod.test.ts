@@ -1,10 +1,10 @@
 import { applyDefaults } from "@sagong/apiserver/storage";
 import { describe, expect, it } from "vitest";
-import type { Deployment } from "../../gen/apps-v1.js";
-import type { Pod } from "../../gen/core-v1.js";
-import { loadSchema } from "../../load-schema.js";
-import { DEPLOYMENT } from "../apps/deployment.js";
-import { POD } from "./pod.js";
+import type { Deployment } from "../../gen/apps-v1.ts";
+import type { Pod } from "../../gen/core-v1.ts";
+import { loadSchema } from "../../load-schema.ts";
+import { DEPLOYMENT } from "../apps/deployment.ts";
+import { POD } from "./pod.ts";
 
 const limits = { cpu: "100m", memory: "1Gi" };
 const spec = { containers: [{ name: "c", resources: { limits, requests: { cpu: "50m" } } }] };

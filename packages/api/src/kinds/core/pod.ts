@@ -1,27 +1,27 @@
 /** Pods (k8s.io/kubernetes pkg/registry/core/pod). */
-import type { Container, Pod } from "../../gen/core-v1.js";
-import { dnsLabelError } from "../../meta/names.js";
-import { qosClass } from "../../pod-qos.js";
-import { PODS } from "../../resources.js";
-import { ipWarnings } from "../../types/address-warnings.js";
-import { withAppArmorFields } from "../../types/app-armor-annotations.js";
-import { podWarnings } from "../../types/pod-warnings.js";
-import { syncSingularAndPlural } from "../../types/singular-and-plural-fields.js";
-import { withDefaults } from "../../validation/type-definition.js";
-import { AGE, column, NAME, wideColumn } from "../columns.js";
-import type { KindDefinition, WriteStrategy, Subresource } from "../kind-definition.js";
-import { METADATA_ONLY, workloadStrategy } from "../strategies.js";
-import { proxySubresource, statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { withMatchedLabels } from "./match-label-keys.js";
-import { BINDING } from "./pod-binding.js";
-import { gatesText, podReason, readyText, restartsText } from "./pod-cells.js";
-import { withCondition } from "./pod-condition.js";
-import { EPHEMERAL_CONTAINERS } from "./pod-ephemeral-containers.js";
-import { RESIZE } from "./pod-resize.js";
-import { validateNewPod, validatePod } from "./pod-rules.js";
-import { validatePodStatus } from "./pod-status-rules.js";
-import { checkPodUpdate } from "./pod-update.js";
+import type { Container, Pod } from "../../gen/core-v1.ts";
+import { dnsLabelError } from "../../meta/names.ts";
+import { qosClass } from "../../pod-qos.ts";
+import { PODS } from "../../resources.ts";
+import { ipWarnings } from "../../types/address-warnings.ts";
+import { withAppArmorFields } from "../../types/app-armor-annotations.ts";
+import { podWarnings } from "../../types/pod-warnings.ts";
+import { syncSingularAndPlural } from "../../types/singular-and-plural-fields.ts";
+import { withDefaults } from "../../validation/type-definition.ts";
+import { AGE, column, NAME, wideColumn } from "../columns.ts";
+import type { KindDefinition, WriteStrategy, Subresource } from "../kind-definition.ts";
+import { METADATA_ONLY, workloadStrategy } from "../strategies.ts";
+import { proxySubresource, statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { withMatchedLabels } from "./match-label-keys.ts";
+import { BINDING } from "./pod-binding.ts";
+import { gatesText, podReason, readyText, restartsText } from "./pod-cells.ts";
+import { withCondition } from "./pod-condition.ts";
+import { EPHEMERAL_CONTAINERS } from "./pod-ephemeral-containers.ts";
+import { RESIZE } from "./pod-resize.ts";
+import { validateNewPod, validatePod } from "./pod-rules.ts";
+import { validatePodStatus } from "./pod-status-rules.ts";
+import { checkPodUpdate } from "./pod-update.ts";
 
 const GATED = {
   type: "PodScheduled",

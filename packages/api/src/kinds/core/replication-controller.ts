@@ -1,17 +1,17 @@
 /** Replication controllers: the predecessors of replica sets, whose selectors have no operators. */
-import type { ReplicationController } from "../../gen/core-v1.js";
-import { REPLICATION_CONTROLLERS } from "../../resources.js";
-import { matchesLabels, selectorText } from "../../selectors/label-selector.js";
-import { checkPodTemplate } from "../../types/pod-template.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkNotNegative } from "../../validation/validate-amount.js";
-import { validateReplicaSetStatus } from "../apps/workload-status-rules.js";
-import { validateLongRunningTemplate } from "../apps/workload-rules.js";
-import { AGE, integerColumn, labelsText, NAME, TEMPLATE_COLUMNS, wideColumn } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, workloadStrategy, workloadWarnings } from "../strategies.js";
-import { scaleSubresourceWithSelector, statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+import type { ReplicationController } from "../../gen/core-v1.ts";
+import { REPLICATION_CONTROLLERS } from "../../resources.ts";
+import { matchesLabels, selectorText } from "../../selectors/label-selector.ts";
+import { checkPodTemplate } from "../../types/pod-template.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { checkNotNegative } from "../../validation/validate-amount.ts";
+import { validateReplicaSetStatus } from "../apps/workload-status-rules.ts";
+import { validateLongRunningTemplate } from "../apps/workload-rules.ts";
+import { AGE, integerColumn, labelsText, NAME, TEMPLATE_COLUMNS, wideColumn } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, workloadStrategy, workloadWarnings } from "../strategies.ts";
+import { scaleSubresourceWithSelector, statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 
 export const REPLICATION_CONTROLLER: KindDefinition<ReplicationController> = {
   ...REPLICATION_CONTROLLERS,

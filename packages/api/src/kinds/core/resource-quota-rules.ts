@@ -1,9 +1,9 @@
 /** Validation of resource quotas: total limits for a namespace, or for some of its pods. */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { ResourceQuota, ResourceQuotaSpec } from "../../gen/core-v1.js";
-import { checkResourceName } from "../../types/resource-name.js";
-import { checkAmount } from "../../types/resource-requirements.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { ResourceQuota, ResourceQuotaSpec } from "../../gen/core-v1.ts";
+import { checkResourceName } from "../../types/resource-name.ts";
+import { checkAmount } from "../../types/resource-requirements.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 const SCOPES = [
   "BestEffort",

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { RESOURCE_QUOTA } from "./resource-quota.js";
+import { RESOURCE_QUOTA } from "./resource-quota.ts";
 
 it("a new quota gets a warning if it allows more requests than limits", () => {
   const hard = {

@@ -1,13 +1,13 @@
 /** Resource quotas: limits for the total requests of a namespace. */
-import type { ResourceQuota } from "../../gen/core-v1.js";
-import { RESOURCE_QUOTAS } from "../../resources.js";
-import { amountOf } from "../../types/resource-requirements.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateQuota, validateQuotaStatus, validateQuotaUpdate } from "./resource-quota-rules.js";
+import type { ResourceQuota } from "../../gen/core-v1.ts";
+import { RESOURCE_QUOTAS } from "../../resources.ts";
+import { amountOf } from "../../types/resource-requirements.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateQuota, validateQuotaStatus, validateQuotaUpdate } from "./resource-quota-rules.ts";
 
 export const RESOURCE_QUOTA: KindDefinition<ResourceQuota> = {
   ...RESOURCE_QUOTAS,

@@ -1,12 +1,12 @@
 import { encodeUtf8 } from "@sagong/base";
-import { encodeBase64 } from "../../codec/base64.js";
-import type { Secret } from "../../gen/core-v1.js";
-import { SECRETS } from "../../resources.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateSecret, validateSecretUpdate } from "./config-map-and-secret-rules.js";
+import { encodeBase64 } from "../../codec/base64.ts";
+import type { Secret } from "../../gen/core-v1.ts";
+import { SECRETS } from "../../resources.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateSecret, validateSecretUpdate } from "./config-map-and-secret-rules.ts";
 
 export const SECRET: KindDefinition<Secret> = {
   ...SECRETS,

@@ -1,9 +1,9 @@
-import type { ServiceAccount } from "../../gen/core-v1.js";
-import { SERVICE_ACCOUNTS } from "../../resources.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+import type { ServiceAccount } from "../../gen/core-v1.ts";
+import { SERVICE_ACCOUNTS } from "../../resources.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 
 export const SERVICE_ACCOUNT: KindDefinition<ServiceAccount> = {
   ...SERVICE_ACCOUNTS,

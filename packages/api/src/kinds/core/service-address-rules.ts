@@ -2,14 +2,14 @@
  * Validation of a service's addresses against the address families of the cluster
  * (ValidateServiceClusterIPsRelatedFields).
  */
-import type { Service } from "../../gen/core-v1.js";
-import { isIn } from "../../list-search.js";
-import { ipFamilyOf, specialIpError } from "../../meta/ip-address.js";
-import { legacyIpError } from "../../meta/ip-range.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { isHeadlessWithoutSelector } from "./service-defaults.js";
-import type { ServiceSpec } from "./service-types.js";
-import { checkHostName } from "../../types/address.js";
+import type { Service } from "../../gen/core-v1.ts";
+import { isIn } from "../../list-search.ts";
+import { ipFamilyOf, specialIpError } from "../../meta/ip-address.ts";
+import { legacyIpError } from "../../meta/ip-range.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { isHeadlessWithoutSelector } from "./service-defaults.ts";
+import type { ServiceSpec } from "./service-types.ts";
+import { checkHostName } from "../../types/address.ts";
 
 const FAMILIES = ["IPv4", "IPv6"];
 const POLICIES = ["PreferDualStack", "RequireDualStack", "SingleStack"];

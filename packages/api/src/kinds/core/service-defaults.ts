@@ -1,9 +1,9 @@
 /** Defaults for services (k8s.io/kubernetes SetDefaults_Service, alloc.go). */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { Service, ServicePort } from "../../gen/core-v1.js";
-import { ipFamilyOf } from "../../meta/ip-address.js";
-import { withDefaults } from "../../validation/type-definition.js";
-import { hasClusterIp, isExternallyReachable, type ServiceSpec } from "./service-types.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { Service, ServicePort } from "../../gen/core-v1.ts";
+import { ipFamilyOf } from "../../meta/ip-address.ts";
+import { withDefaults } from "../../validation/type-definition.ts";
+import { hasClusterIp, isExternallyReachable, type ServiceSpec } from "./service-types.ts";
 
 const AFFINITY_SECONDS = 10_800;
 

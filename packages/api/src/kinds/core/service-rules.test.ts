@@ -1,11 +1,11 @@
 import { applyDefaults } from "@sagong/apiserver/storage";
 import { describe, expect, it } from "vitest";
-import type { Service } from "../../gen/core-v1.js";
-import { loadSchema } from "../../load-schema.js";
-import { errorsOf } from "../../testing/kind-errors.js";
-import { NAME_PART } from "../../testing/name-forms.js";
-import { FieldErrors } from "../../validation/field-errors.js";
-import { SERVICE } from "./service.js";
+import type { Service } from "../../gen/core-v1.ts";
+import { loadSchema } from "../../load-schema.ts";
+import { errorsOf } from "../../testing/kind-errors.ts";
+import { NAME_PART } from "../../testing/name-forms.ts";
+import { FieldErrors } from "../../validation/field-errors.ts";
+import { SERVICE } from "./service.ts";
 
 /** Takes any object, because users can write wrong types. */
 function serviceErrors(spec: object): string[] {

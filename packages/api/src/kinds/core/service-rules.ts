@@ -1,12 +1,12 @@
 /** Validation of services (k8s.io/kubernetes pkg/apis/core/validation, ValidateService). */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { Service, ServicePort } from "../../gen/core-v1.js";
-import { legacyRangeError } from "../../meta/ip-range.js";
-import { dnsLabelError, dnsSubdomainError, qualifiedNameError } from "../../meta/names.js";
-import { checkPortReference, PROTOCOLS } from "../../types/container-port.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkLabels } from "../../validation/label-selector.js";
-import { validateClusterIps, validateExternalIps } from "./service-address-rules.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { Service, ServicePort } from "../../gen/core-v1.ts";
+import { legacyRangeError } from "../../meta/ip-range.ts";
+import { dnsLabelError, dnsSubdomainError, qualifiedNameError } from "../../meta/names.ts";
+import { checkPortReference, PROTOCOLS } from "../../types/container-port.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { checkLabels } from "../../validation/label-selector.ts";
+import { validateClusterIps, validateExternalIps } from "./service-address-rules.ts";
 import {
   hasHealthCheck,
   hasNodePorts,
@@ -14,7 +14,7 @@ import {
   type ServiceSpec,
   SOURCE_RANGES_ANNOTATION,
   sourceRangesOf,
-} from "./service-types.js";
+} from "./service-types.ts";
 
 const TYPES = ["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"];
 const AFFINITIES = ["ClientIP", "None"];

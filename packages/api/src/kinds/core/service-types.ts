@@ -1,5 +1,5 @@
 /** The fields and ports that depend on a service's type. */
-import type { Service } from "../../gen/core-v1.js";
+import type { Service } from "../../gen/core-v1.ts";
 
 export type ServiceSpec = NonNullable<Service["spec"]>;
 

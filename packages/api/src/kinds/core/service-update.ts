@@ -3,17 +3,17 @@
  * fields that the new service type does not support. If the client changed such a field, the field
  * stays and validation refuses the write (k8s.io/kubernetes pkg/registry/core/service).
  */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { Service, ServicePort } from "../../gen/core-v1.js";
-import { findBy } from "../../list-search.js";
-import { withFamilies } from "./service-defaults.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { Service, ServicePort } from "../../gen/core-v1.ts";
+import { findBy } from "../../list-search.ts";
+import { withFamilies } from "./service-defaults.ts";
 import {
   hasClusterIp,
   hasHealthCheck,
   hasNodePorts,
   isExternallyReachable,
   type ServiceSpec,
-} from "./service-types.js";
+} from "./service-types.ts";
 
 export function prepareServiceUpdate(
   now: Service,

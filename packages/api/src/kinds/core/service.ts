@@ -1,22 +1,22 @@
 /** Services. See `service-update.ts` for the addresses that an update keeps. */
-import type { Service } from "../../gen/core-v1.js";
-import { SERVICES } from "../../resources.js";
-import { DEFAULT_SERVICE_RANGES, familiesOf, type ServiceRanges } from "../../service-ranges.js";
-import { ipWarnings, loadBalancerWarnings, rangeWarnings } from "../../types/address-warnings.js";
-import { AGE, column, labelsText, listText, NAME, wideColumn } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.js";
-import { proxySubresource, statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateServiceStatus } from "./service-address-rules.js";
-import { applyServiceDefaults, withFamilies } from "./service-defaults.js";
+import type { Service } from "../../gen/core-v1.ts";
+import { SERVICES } from "../../resources.ts";
+import { DEFAULT_SERVICE_RANGES, familiesOf, type ServiceRanges } from "../../service-ranges.ts";
+import { ipWarnings, loadBalancerWarnings, rangeWarnings } from "../../types/address-warnings.ts";
+import { AGE, column, labelsText, listText, NAME, wideColumn } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, specAndStatusStrategy } from "../strategies.ts";
+import { proxySubresource, statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateServiceStatus } from "./service-address-rules.ts";
+import { applyServiceDefaults, withFamilies } from "./service-defaults.ts";
 import {
   validateService,
   validateServiceUpdate,
   validateSourceRangesAnnotation,
-} from "./service-rules.js";
-import { findInternalAnnotation } from "./service-types.js";
-import { prepareServiceUpdate } from "./service-update.js";
+} from "./service-rules.ts";
+import { findInternalAnnotation } from "./service-types.ts";
+import { prepareServiceUpdate } from "./service-update.ts";
 
 /** Creates the Service kind for a cluster with these service IP ranges. */
 export function serviceKind(ranges: ServiceRanges): KindDefinition<Service> {

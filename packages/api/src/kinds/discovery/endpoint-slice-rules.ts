@@ -4,16 +4,16 @@ import type {
   EndpointHints,
   EndpointPort,
   EndpointSlice,
-} from "../../gen/discovery-v1.js";
-import { ipFamilyOf } from "../../meta/ip-address.js";
+} from "../../gen/discovery-v1.ts";
+import { ipFamilyOf } from "../../meta/ip-address.ts";
 import {
   dnsLabelErrors,
   dnsSubdomainErrors,
   labelValueErrors,
   qualifiedNameErrors,
-} from "../../meta/names.js";
-import { checkEndpointIp, checkIp } from "../../types/address.js";
-import { PROTOCOLS } from "../../types/container-port.js";
+} from "../../meta/names.ts";
+import { checkEndpointIp, checkIp } from "../../types/address.ts";
+import { PROTOCOLS } from "../../types/container-port.ts";
 import {
   combineChecks,
   type Check,
@@ -23,9 +23,9 @@ import {
   checkFormat,
   oneOf,
   required,
-} from "../../validation/checks.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkLabels } from "../../validation/label-selector.js";
+} from "../../validation/checks.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { checkLabels } from "../../validation/label-selector.ts";
 
 const MAX_ENDPOINTS = 1_000;
 const MAX_ADDRESSES = 100;

@@ -1,11 +1,11 @@
-import type { EndpointSlice } from "../../gen/discovery-v1.js";
-import { ENDPOINT_SLICES } from "../../resources.js";
-import { ipWarnings } from "../../types/address-warnings.js";
-import { AGE, column, abbreviatedListText, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateEndpointSlice, validateEndpointSliceUpdate } from "./endpoint-slice-rules.js";
+import type { EndpointSlice } from "../../gen/discovery-v1.ts";
+import { ENDPOINT_SLICES } from "../../resources.ts";
+import { ipWarnings } from "../../types/address-warnings.ts";
+import { AGE, column, abbreviatedListText, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateEndpointSlice, validateEndpointSliceUpdate } from "./endpoint-slice-rules.ts";
 
 /** These labels name the slice's service and the slice's manager. */
 export const SERVICE_LABEL = "kubernetes.io/service-name";

@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Event as CoreEvent } from "../../gen/core-v1.js";
-import type { Event } from "../../gen/events-v1.js";
-import { coreEventOf, eventsV1Of } from "./convert-event.js";
+import type { Event as CoreEvent } from "../../gen/core-v1.ts";
+import type { Event } from "../../gen/events-v1.ts";
+import { coreEventOf, eventsV1Of } from "./convert-event.ts";
 
 const text = fc.string();
 const optional = <T>(value: fc.Arbitrary<T>) => fc.option(value, { nil: undefined });

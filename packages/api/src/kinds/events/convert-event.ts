@@ -2,8 +2,8 @@
  * Converts events between events.k8s.io/v1 and the core group. Both APIs serve the same resource.
  * The core form is stored, and events.k8s.io renames some fields (KEP-383).
  */
-import type { Event as CoreEvent } from "../../gen/core-v1.js";
-import type { Event } from "../../gen/events-v1.js";
+import type { Event as CoreEvent } from "../../gen/core-v1.ts";
+import type { Event } from "../../gen/events-v1.ts";
 
 /** Removes undefined fields, so that they stay absent. */
 function withoutUndefined<T extends object>(object: T): T {

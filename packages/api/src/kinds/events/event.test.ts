@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Event } from "../../gen/core-v1.js";
-import { errorsOf } from "../../testing/kind-errors.js";
-import { EVENT_OF_EVENTS } from "./event.js";
+import type { Event } from "../../gen/core-v1.ts";
+import { errorsOf } from "../../testing/kind-errors.ts";
+import { EVENT_OF_EVENTS } from "./event.ts";
 
 /** An event in its stored form. */
 const EVENT: Event = {

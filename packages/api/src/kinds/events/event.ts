@@ -2,20 +2,20 @@
  * Events of events.k8s.io/v1. They are stored in the form of the core group, so that both APIs show
  * all events (KEP-383).
  */
-import type { Event as CoreEvent } from "../../gen/core-v1.js";
-import type { Event } from "../../gen/events-v1.js";
-import { validateEventUpdate, validateNewEvent } from "../core/event-rules.js";
+import type { Event as CoreEvent } from "../../gen/core-v1.ts";
+import type { Event } from "../../gen/events-v1.ts";
+import { validateEventUpdate, validateNewEvent } from "../core/event-rules.ts";
 import {
   COMMON_FIELDS,
   applyEventDefaults,
   EVENT_COLUMNS,
   EVENT_TTL_SECONDS,
   referenceFields,
-} from "../core/event.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { coreEventOf, eventsV1Of } from "./convert-event.js";
+} from "../core/event.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { coreEventOf, eventsV1Of } from "./convert-event.ts";
 
 export const EVENT_OF_EVENTS: KindDefinition<Event, CoreEvent> = {
   group: "events.k8s.io",

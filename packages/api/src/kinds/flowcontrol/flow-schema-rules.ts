@@ -5,11 +5,11 @@ import type {
   PolicyRulesWithSubjects,
   ResourcePolicyRule,
   Subject,
-} from "../../gen/flowcontrol-v1.js";
-import { indexIn } from "../../list-search.js";
-import { dnsLabelError, dnsSubdomainError } from "../../meta/names.js";
-import type { Given, KubeObject } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+} from "../../gen/flowcontrol-v1.ts";
+import { indexIn } from "../../list-search.ts";
+import { dnsLabelError, dnsSubdomainError } from "../../meta/names.ts";
+import type { Given, KubeObject } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 const MAX_PRECEDENCE = 10_000;
 const DISTINGUISHERS = ["ByNamespace", "ByUser"];

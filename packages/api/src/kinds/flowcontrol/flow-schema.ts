@@ -1,12 +1,12 @@
 /** Flow schemas: assign requests to priority levels. */
-import type { FlowSchema } from "../../gen/flowcontrol-v1.js";
-import type { Resource } from "../../resource.js";
-import { AGE, column, integerColumn, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, withMetadataOf, workloadStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateConditionTypes, validateFlowSchema } from "./flow-schema-rules.js";
+import type { FlowSchema } from "../../gen/flowcontrol-v1.ts";
+import type { Resource } from "../../resource.ts";
+import { AGE, column, integerColumn, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, withMetadataOf, workloadStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateConditionTypes, validateFlowSchema } from "./flow-schema-rules.ts";
 
 const FLOW_SCHEMAS: Resource<FlowSchema> = {
   group: "flowcontrol.apiserver.k8s.io",

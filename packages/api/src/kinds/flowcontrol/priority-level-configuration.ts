@@ -5,16 +5,16 @@ import type {
   PriorityLevelConfiguration,
   PriorityLevelConfigurationSpec,
   QueuingConfiguration,
-} from "../../gen/flowcontrol-v1.js";
-import type { Given, Resource } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { withDefaults } from "../../validation/type-definition.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, withMetadataOf, workloadStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateConditionTypes } from "./flow-schema-rules.js";
+} from "../../gen/flowcontrol-v1.ts";
+import type { Given, Resource } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { withDefaults } from "../../validation/type-definition.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, withMetadataOf, workloadStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateConditionTypes } from "./flow-schema-rules.ts";
 
 const PRIORITY_LEVELS: Resource<PriorityLevelConfiguration> = {
   group: "flowcontrol.apiserver.k8s.io",

@@ -1,4 +1,4 @@
-import type { Condition } from "../../gen/meta-v1.js";
+import type { Condition } from "../../gen/meta-v1.ts";
 
 /** Conditions of an object that no controller has processed yet. */
 export function pendingConditions(...types: readonly string[]): readonly Condition[] {

@@ -1,12 +1,12 @@
 /** Gateway classes: which controller serves the gateways of a class. */
-import type { GatewayClass } from "../../gen/gateway-v1.js";
-import { GATEWAY_CLASSES } from "../../resources.js";
-import { AGE, column, NAME, wideColumn } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, workloadStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { conditionText, pendingConditions } from "./conditions.js";
+import type { GatewayClass } from "../../gen/gateway-v1.ts";
+import { GATEWAY_CLASSES } from "../../resources.ts";
+import { AGE, column, NAME, wideColumn } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, workloadStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { conditionText, pendingConditions } from "./conditions.ts";
 
 const CONTROLLER =
   /^[a-z\d]([-a-z\d]*[a-z\d])?(\.[a-z\d]([-a-z\d]*[a-z\d])?)*\/[\w/\-.~%!$&'()*+,;=:]+$/;

@@ -1,16 +1,16 @@
 /** Gateways: entry points for requests from outside. Routes attach to them. */
-import type { Gateway, Listener } from "../../gen/gateway-v1.js";
-import { dnsSubdomainError, wildcardError } from "../../meta/names.js";
-import type { Given } from "../../resource.js";
-import { GATEWAYS } from "../../resources.js";
-import { validatePort } from "../../types/validate-port.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, workloadStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { conditionText, pendingConditions } from "./conditions.js";
+import type { Gateway, Listener } from "../../gen/gateway-v1.ts";
+import { dnsSubdomainError, wildcardError } from "../../meta/names.ts";
+import type { Given } from "../../resource.ts";
+import { GATEWAYS } from "../../resources.ts";
+import { validatePort } from "../../types/validate-port.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, workloadStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { conditionText, pendingConditions } from "./conditions.ts";
 
 export const GATEWAY: KindDefinition<Gateway> = {
   ...GATEWAYS,

@@ -1,8 +1,8 @@
 /** Validation of an HTTPRoute, as in the Gateway API specification. */
-import type { HTTPRoute, HTTPRouteFilter, HTTPRouteRule } from "../../gen/gateway-v1.js";
-import type { Given } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { validateHostname } from "./gateway.js";
+import type { HTTPRoute, HTTPRouteFilter, HTTPRouteRule } from "../../gen/gateway-v1.ts";
+import type { Given } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { validateHostname } from "./gateway.ts";
 
 const RULES_MAX = 16;
 const PATH_TYPES = ["Exact", "PathPrefix", "RegularExpression"];

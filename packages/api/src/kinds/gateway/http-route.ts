@@ -1,12 +1,12 @@
 /** HTTP routes send a gateway's requests to services, and can modify the requests on the way. */
-import type { HTTPRoute, HTTPRouteRule } from "../../gen/gateway-v1.js";
-import { HTTP_ROUTES } from "../../resources.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, workloadStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateHttpRoute } from "./http-route-rules.js";
+import type { HTTPRoute, HTTPRouteRule } from "../../gen/gateway-v1.ts";
+import { HTTP_ROUTES } from "../../resources.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, workloadStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateHttpRoute } from "./http-route-rules.ts";
 
 export const HTTP_ROUTE: KindDefinition<HTTPRoute> = {
   ...HTTP_ROUTES,

@@ -1,11 +1,11 @@
 /** A reference grant lets objects in other namespaces refer to objects in the grant's namespace. */
-import type { ReferenceGrant } from "../../gen/gateway-v1.js";
-import type { Given } from "../../resource.js";
-import { REFERENCE_GRANTS } from "../../resources.js";
-import { AGE, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+import type { ReferenceGrant } from "../../gen/gateway-v1.ts";
+import type { Given } from "../../resource.ts";
+import { REFERENCE_GRANTS } from "../../resources.ts";
+import { AGE, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 
 export const REFERENCE_GRANT: KindDefinition<ReferenceGrant> = {
   ...REFERENCE_GRANTS,

@@ -2,10 +2,10 @@
  * metrics.k8s.io, compatible with metrics-server (k8s.io/metrics pkg/apis/metrics/v1beta1). Used by
  * `kubectl top` and by autoscalers. Nothing is stored: values are measured on request.
  */
-import type { KubeObject } from "../../resource.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
+import type { KubeObject } from "../../resource.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
 
 /** CPU and memory as quantities. */
 export interface ResourceUsage {

@@ -3,10 +3,10 @@
  * requests that have passed the main ingress's protection.
  */
 import { compareText } from "@sagong/base";
-import type { Ingress } from "../../gen/networking-v1.js";
-import { findForeignSettings } from "./foreign-annotations.js";
-import { type IngressPath, ingressPathsOf, isSamePath } from "./ingress-paths.js";
-import { type AnnotationFault, NGINX_PREFIX, parseNginxAnnotations } from "./nginx-annotations.js";
+import type { Ingress } from "../../gen/networking-v1.ts";
+import { findForeignSettings } from "./foreign-annotations.ts";
+import { type IngressPath, ingressPathsOf, isSamePath } from "./ingress-paths.ts";
+import { type AnnotationFault, NGINX_PREFIX, parseNginxAnnotations } from "./nginx-annotations.ts";
 
 export interface CanaryPath {
   readonly path: IngressPath;

@@ -1,5 +1,5 @@
 /** Decides whether an ingress may route to ExternalName services. */
-import type { Namespace } from "../../gen/core-v1.js";
+import type { Namespace } from "../../gen/core-v1.ts";
 
 /**
  * Whether the namespace's ingresses may route to ExternalName services. The ingress controller uses

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { findForeignSettings } from "./foreign-annotations.js";
+import { findForeignSettings } from "./foreign-annotations.ts";
 
 const NGINX = "nginx.ingress.kubernetes.io";
 const TRAEFIK = "traefik.ingress.kubernetes.io";

@@ -3,21 +3,21 @@
  * ingress, Sagong's controller either applies it or refuses all requests to that ingress. The common
  * annotations of ingress-nginx are applied. All others are ignored with a warning.
  */
-import type { Secret } from "../../gen/core-v1.js";
-import type { ObjectMeta } from "../../gen/meta-v1.js";
-import type { Ingress } from "../../gen/networking-v1.js";
-import { type IpRange, parseRange } from "../../meta/ip-range.js";
-import { type PasswordHashes, readPasswordHashes } from "./htpasswd.js";
-import { ingressPathsOf } from "./ingress-paths.js";
-import { CLASS_ANNOTATION } from "./ingress-rules.js";
+import type { Secret } from "../../gen/core-v1.ts";
+import type { ObjectMeta } from "../../gen/meta-v1.ts";
+import type { Ingress } from "../../gen/networking-v1.ts";
+import { type IpRange, parseRange } from "../../meta/ip-range.ts";
+import { type PasswordHashes, readPasswordHashes } from "./htpasswd.ts";
+import { ingressPathsOf } from "./ingress-paths.ts";
+import { CLASS_ANNOTATION } from "./ingress-rules.ts";
 import {
   type AnnotationFault,
   isExpressionPath,
   NGINX_PREFIX,
   type NginxSettings,
   parseNginxAnnotations,
-} from "./nginx-annotations.js";
-import { EXPRESSION_LENGTH_MAX, type PathExpressionCompiler } from "./path-expression.js";
+} from "./nginx-annotations.ts";
+import { EXPRESSION_LENGTH_MAX, type PathExpressionCompiler } from "./path-expression.ts";
 
 export interface ForeignSettings {
   /** Reasons why the ingress must refuse all requests. */

@@ -1,8 +1,8 @@
 /** Reads the users of basic authentication from a secret. Errors never contain its data. */
 import { decodeUtf8 } from "@sagong/base";
-import { decodeBase64 } from "../../codec/base64.js";
-import type { Secret } from "../../gen/core-v1.js";
-import type { BasicAuthSettings } from "./nginx-annotations.js";
+import { decodeBase64 } from "../../codec/base64.ts";
+import type { Secret } from "../../gen/core-v1.ts";
+import type { BasicAuthSettings } from "./nginx-annotations.ts";
 
 /** Hashes of passwords, by the user's name. */
 export type PasswordHashes = ReadonlyMap<string, string>;

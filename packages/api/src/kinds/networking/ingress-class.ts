@@ -4,17 +4,17 @@ import type {
   Ingress,
   IngressClass,
   IngressClassParametersReference,
-} from "../../gen/networking-v1.js";
-import { dnsLabelError, dnsSubdomainError } from "../../meta/names.js";
-import type { Given, Stored } from "../../resource.js";
-import { INGRESS_CLASSES } from "../../resources.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { AGE, column } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { CLASS_ANNOTATION } from "./ingress-rules.js";
-import { validateTypedReference } from "./typed-reference.js";
+} from "../../gen/networking-v1.ts";
+import { dnsLabelError, dnsSubdomainError } from "../../meta/names.ts";
+import type { Given, Stored } from "../../resource.ts";
+import { INGRESS_CLASSES } from "../../resources.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { AGE, column } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { CLASS_ANNOTATION } from "./ingress-rules.ts";
+import { validateTypedReference } from "./typed-reference.ts";
 
 /** The controller name that marks an IngressClass or GatewayClass as served by Sagong. */
 export const CONTROLLER_NAME = "sagong.dev/ingress";

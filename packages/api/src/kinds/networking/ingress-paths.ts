@@ -1,4 +1,4 @@
-import type { Ingress, IngressBackend } from "../../gen/networking-v1.js";
+import type { Ingress, IngressBackend } from "../../gen/networking-v1.ts";
 
 /** A host and path of an ingress, with its backend. */
 export interface IngressPath {

@@ -6,16 +6,16 @@ import type {
   IngressRule,
   IngressServiceBackend,
   IngressTLS,
-} from "../../gen/networking-v1.js";
-import { isIn } from "../../list-search.js";
-import { portNameErrors } from "../../meta/formats.js";
-import { legacyIpError } from "../../meta/ip-range.js";
-import { dnsLabelError, dnsSubdomainError, wildcardError } from "../../meta/names.js";
-import type { Given } from "../../resource.js";
-import { checkHostName } from "../../types/address.js";
-import { validatePort } from "../../types/validate-port.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { validateTypedReference } from "./typed-reference.js";
+} from "../../gen/networking-v1.ts";
+import { isIn } from "../../list-search.ts";
+import { portNameErrors } from "../../meta/formats.ts";
+import { legacyIpError } from "../../meta/ip-range.ts";
+import { dnsLabelError, dnsSubdomainError, wildcardError } from "../../meta/names.ts";
+import type { Given } from "../../resource.ts";
+import { checkHostName } from "../../types/address.ts";
+import { validatePort } from "../../types/validate-port.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { validateTypedReference } from "./typed-reference.ts";
 
 export const CLASS_ANNOTATION = "kubernetes.io/ingress.class";
 

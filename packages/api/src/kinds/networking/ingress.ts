@@ -1,18 +1,18 @@
 /** Ingresses: route requests to services by host and path. */
-import type { Ingress, IngressRule } from "../../gen/networking-v1.js";
-import { INGRESSES } from "../../resources.js";
-import { loadBalancerWarnings } from "../../types/address-warnings.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, workloadStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+import type { Ingress, IngressRule } from "../../gen/networking-v1.ts";
+import { INGRESSES } from "../../resources.ts";
+import { loadBalancerWarnings } from "../../types/address-warnings.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, workloadStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 import {
   CLASS_ANNOTATION,
   validateIngress,
   validateClassAnnotation,
   validateIngressStatus,
-} from "./ingress-rules.js";
+} from "./ingress-rules.ts";
 
 export const INGRESS: KindDefinition<Ingress> = {
   ...INGRESSES,

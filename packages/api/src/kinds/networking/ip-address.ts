@@ -1,16 +1,16 @@
 /**
  * IP addresses in use. Each object is named after its address and refers to the address's owner.
  */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { IPAddress, ParentReference } from "../../gen/networking-v1.js";
-import { dnsSubdomainError, pathSegmentErrors } from "../../meta/names.js";
-import type { Given } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateSegment } from "./typed-reference.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { IPAddress, ParentReference } from "../../gen/networking-v1.ts";
+import { dnsSubdomainError, pathSegmentErrors } from "../../meta/names.ts";
+import type { Given } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateSegment } from "./typed-reference.ts";
 
 export const IP_ADDRESS: KindDefinition<IPAddress> = {
   group: "networking.k8s.io",

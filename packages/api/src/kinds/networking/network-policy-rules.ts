@@ -4,13 +4,13 @@ import type {
   NetworkPolicy,
   NetworkPolicyPeer,
   NetworkPolicyPort,
-} from "../../gen/networking-v1.js";
-import { legacyRangeError, parseRange, rangeHolds } from "../../meta/ip-range.js";
-import type { Given } from "../../resource.js";
-import { rangeWarnings } from "../../types/address-warnings.js";
-import { validatePort, validateTargetPort } from "../../types/validate-port.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { validateSelector } from "../../validation/validate-selector.js";
+} from "../../gen/networking-v1.ts";
+import { legacyRangeError, parseRange, rangeHolds } from "../../meta/ip-range.ts";
+import type { Given } from "../../resource.ts";
+import { rangeWarnings } from "../../types/address-warnings.ts";
+import { validatePort, validateTargetPort } from "../../types/validate-port.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { validateSelector } from "../../validation/validate-selector.ts";
 
 const TYPES = ["Ingress", "Egress"];
 const PROTOCOLS = ["TCP", "UDP", "SCTP"];

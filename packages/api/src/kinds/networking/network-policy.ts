@@ -1,11 +1,11 @@
 /** Network policies: which peers can communicate with a pod. */
-import type { NetworkPolicy, NetworkPolicyPort } from "../../gen/networking-v1.js";
-import { AGE, column, NAME } from "../columns.js";
-import { selectorText } from "../../selectors/label-selector.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { networkPolicyWarnings, validateNetworkPolicy } from "./network-policy-rules.js";
+import type { NetworkPolicy, NetworkPolicyPort } from "../../gen/networking-v1.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import { selectorText } from "../../selectors/label-selector.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { networkPolicyWarnings, validateNetworkPolicy } from "./network-policy-rules.ts";
 
 export const NETWORK_POLICY: KindDefinition<NetworkPolicy> = {
   group: "networking.k8s.io",

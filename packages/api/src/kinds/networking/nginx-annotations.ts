@@ -1,7 +1,7 @@
 /** Parses the annotations of ingress-nginx that Sagong's ingress controller applies. */
 import { parseGoBoolean } from "@sagong/base";
-import type { Ingress } from "../../gen/networking-v1.js";
-import { CLASS_ANNOTATION } from "./ingress-rules.js";
+import type { Ingress } from "../../gen/networking-v1.ts";
+import { CLASS_ANNOTATION } from "./ingress-rules.ts";
 
 export const NGINX_PREFIX = "nginx.ingress.kubernetes.io/";
 

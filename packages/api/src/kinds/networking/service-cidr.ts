@@ -1,18 +1,18 @@
 /** Ranges for the cluster IPs of services. */
-import type { ServiceCIDR } from "../../gen/networking-v1.js";
-import { type IpRange, parseRange, rangeError } from "../../meta/ip-range.js";
-import type { Resource } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
+import type { ServiceCIDR } from "../../gen/networking-v1.ts";
+import { type IpRange, parseRange, rangeError } from "../../meta/ip-range.ts";
+import type { Resource } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
 import {
   METADATA_ONLY,
   NO_WARNINGS,
   specAndStatusStrategy,
   withMetadataOf,
-} from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+} from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 
 export const SERVICE_CIDRS: Resource<ServiceCIDR> = {
   group: "networking.k8s.io",

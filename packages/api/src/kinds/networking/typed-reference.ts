@@ -1,5 +1,5 @@
-import { dnsSubdomainError, pathSegmentErrors } from "../../meta/names.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+import { dnsSubdomainError, pathSegmentErrors } from "../../meta/names.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 /** Validates a reference to an object of any kind by name. */
 export function validateTypedReference(

@@ -1,17 +1,17 @@
 /** Runtime classes: select the container runtime for a pod. */
-import type { Toleration } from "../../gen/core-v1.js";
-import type { RuntimeClass } from "../../gen/node-v1.js";
-import { dnsLabelError } from "../../meta/names.js";
-import { RUNTIME_CLASSES } from "../../resources.js";
-import { nodeLabelDeprecation } from "../../types/deprecated-node-labels.js";
-import { checkTolerations } from "../../types/toleration.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkImmutable } from "../../validation/validate-amount.js";
-import { validateLabels } from "../../validation/validate-meta.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+import type { Toleration } from "../../gen/core-v1.ts";
+import type { RuntimeClass } from "../../gen/node-v1.ts";
+import { dnsLabelError } from "../../meta/names.ts";
+import { RUNTIME_CLASSES } from "../../resources.ts";
+import { nodeLabelDeprecation } from "../../types/deprecated-node-labels.ts";
+import { checkTolerations } from "../../types/toleration.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { checkImmutable } from "../../validation/validate-amount.ts";
+import { validateLabels } from "../../validation/validate-meta.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 
 export const RUNTIME_CLASS: KindDefinition<RuntimeClass> = {
   ...RUNTIME_CLASSES,

@@ -1,4 +1,4 @@
-import type { PodDisruptionBudgetStatus } from "../../gen/policy-v1.js";
+import type { PodDisruptionBudgetStatus } from "../../gen/policy-v1.ts";
 
 const TYPE = "DisruptionAllowed";
 /**

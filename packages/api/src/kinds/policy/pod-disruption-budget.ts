@@ -1,17 +1,17 @@
 /** Pod disruption budgets: how many of the selected pods may be unavailable at the same time. */
-import type { PodDisruptionBudget } from "../../gen/policy-v1.js";
-import { POD_DISRUPTION_BUDGETS } from "../../resources.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+import type { PodDisruptionBudget } from "../../gen/policy-v1.ts";
+import { POD_DISRUPTION_BUDGETS } from "../../resources.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 import {
   checkFieldsNotNegative,
   validateAmount,
   validateMaxPercent,
-} from "../../validation/validate-amount.js";
-import { AGE, column, integerColumn, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, workloadStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+} from "../../validation/validate-amount.ts";
+import { AGE, column, integerColumn, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, workloadStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 
 const COUNTS = ["disruptionsAllowed", "currentHealthy", "desiredHealthy", "expectedPods"] as const;
 const EVICTION_POLICIES = ["AlwaysAllow", "IfHealthyBudget"];

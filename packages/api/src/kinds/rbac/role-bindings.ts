@@ -1,14 +1,14 @@
 /** Role bindings: grant a role to users, in one namespace or in the whole cluster. */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { ClusterRoleBinding, RoleBinding, Subject } from "../../gen/rbac-v1.js";
-import { dnsSubdomainError, pathSegmentErrors } from "../../meta/names.js";
-import type { Given } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { AGE, column, NAME, wideColumn } from "../columns.js";
-import type { Column, KindDefinition, KindValidationRules } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { RBAC } from "./rbac-group.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { ClusterRoleBinding, RoleBinding, Subject } from "../../gen/rbac-v1.ts";
+import { dnsSubdomainError, pathSegmentErrors } from "../../meta/names.ts";
+import type { Given } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { AGE, column, NAME, wideColumn } from "../columns.ts";
+import type { Column, KindDefinition, KindValidationRules } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { RBAC } from "./rbac-group.ts";
 
 /** A RoleBinding or a ClusterRoleBinding. Both have the same fields. */
 type Binding = ClusterRoleBinding | RoleBinding;

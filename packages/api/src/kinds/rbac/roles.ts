@@ -1,13 +1,13 @@
 /** Roles: permissions in one namespace or in the whole cluster. */
-import type { ClusterRole, PolicyRule, Role } from "../../gen/rbac-v1.js";
-import type { Given } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { validateSelector } from "../../validation/validate-selector.js";
-import { CREATED_AT, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { RBAC } from "./rbac-group.js";
+import type { ClusterRole, PolicyRule, Role } from "../../gen/rbac-v1.ts";
+import type { Given } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { validateSelector } from "../../validation/validate-selector.ts";
+import { CREATED_AT, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { RBAC } from "./rbac-group.ts";
 
 export const ROLE: KindDefinition<Role> = {
   ...RBAC,

@@ -2,19 +2,19 @@
  * Validation of a resource claim's status: its allocated devices and its consumers
  * (pkg/apis/resource/validation).
  */
-import { equalTrees } from "../../codec/json-tree.js";
+import { equalTrees } from "../../codec/json-tree.ts";
 import type {
   AllocationResult,
   DeviceRequestAllocationResult,
   ResourceClaim,
   ResourceClaimConsumerReference,
-} from "../../gen/resource-v1.js";
-import { indexIn } from "../../list-search.js";
-import { dnsSubdomainError } from "../../meta/names.js";
-import type { Given } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { validateConditions } from "../../validation/validate-conditions.js";
-import { validateCsiDriverName } from "../storage/driver-parameters.js";
+} from "../../gen/resource-v1.ts";
+import { indexIn } from "../../list-search.ts";
+import { dnsSubdomainError } from "../../meta/names.ts";
+import type { Given } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { validateConditions } from "../../validation/validate-conditions.ts";
+import { validateCsiDriverName } from "../storage/driver-parameters.ts";
 import {
   requestNames,
   validateMaxItems,
@@ -22,7 +22,7 @@ import {
   validateOpaqueConfig,
   validateReference,
   validateReferences,
-} from "./device-request-rules.js";
+} from "./device-request-rules.ts";
 
 const MAX_CONSUMERS = 256;
 const MAX_RESULTS = 32;

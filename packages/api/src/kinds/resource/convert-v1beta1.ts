@@ -8,7 +8,7 @@ import type {
   ResourceClaim,
   ResourceClaimTemplate,
   ResourceSlice,
-} from "../../gen/resource-v1.js";
+} from "../../gen/resource-v1.ts";
 
 type OldDevice = Pick<Device, "name"> & { readonly basic?: Omit<Device, "name"> };
 type OldRequest = Omit<DeviceRequest, "exactly"> & Partial<NonNullable<DeviceRequest["exactly"]>>;

@@ -1,20 +1,20 @@
 /** A device class selects devices and configures them. Claims refer to a class. */
-import { loadDeviceSelectors } from "../../cel/load-device-selectors.js";
-import { equalTrees } from "../../codec/json-tree.js";
-import type { DeviceClass } from "../../gen/resource-v1.js";
-import { qualifiedNameError } from "../../meta/names.js";
-import type { Given } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { AGE, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+import { loadDeviceSelectors } from "../../cel/load-device-selectors.ts";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { DeviceClass } from "../../gen/resource-v1.ts";
+import { qualifiedNameError } from "../../meta/names.ts";
+import type { Given } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { AGE, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 import {
   validateSelectorExpressions,
   validateMaxItems,
   validateOpaqueConfig,
   validateSelectors,
-} from "./device-request-rules.js";
+} from "./device-request-rules.ts";
 
 const MAX_CONFIGURATIONS = 32;
 

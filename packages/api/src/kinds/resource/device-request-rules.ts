@@ -2,8 +2,8 @@
  * Validation of device requests in claims, claim templates and device classes (k8s.io/kubernetes
  * pkg/apis/resource/validation).
  */
-import { writeJson } from "../../codec/json.js";
-import { deviceSelectors } from "../../cel/load-device-selectors.js";
+import { writeJson } from "../../codec/json.ts";
+import { deviceSelectors } from "../../cel/load-device-selectors.ts";
 import type {
   DeviceConstraint,
   DeviceRequest,
@@ -13,17 +13,17 @@ import type {
   ExactDeviceRequest,
   OpaqueDeviceConfiguration,
   ResourceClaimSpec,
-} from "../../gen/resource-v1.js";
-import { indexIn } from "../../list-search.js";
+} from "../../gen/resource-v1.ts";
+import { indexIn } from "../../list-search.ts";
 import {
   dnsLabelError,
   dnsSubdomainError,
   labelValueErrors,
   qualifiedNameErrors,
-} from "../../meta/names.js";
-import type { Given } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { validateCsiDriverName } from "../storage/driver-parameters.js";
+} from "../../meta/names.ts";
+import type { Given } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { validateCsiDriverName } from "../storage/driver-parameters.ts";
 
 const MAX_REQUESTS = 32;
 const MAX_CONSTRAINTS = 32;

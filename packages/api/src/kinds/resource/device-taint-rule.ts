@@ -1,19 +1,19 @@
 /** Device taint rules: an administrator's taints for the devices that a selector matches. */
-import type { DeviceTaintRule } from "../../gen/resource-v1.js";
-import { ageOf } from "../../meta/duration.js";
-import type { Given } from "../../resource.js";
-import { DEVICE_TAINT_RULES } from "../../resources.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { validateConditions } from "../../validation/validate-conditions.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { validateCsiDriverName } from "../storage/driver-parameters.js";
-import { METADATA_ONLY, NO_WARNINGS, withMetadataOf, workloadStrategy } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validatePoolName } from "./claim-status-rules.js";
-import { validateDnsLabel, validateMaxItems } from "./device-request-rules.js";
-import { validateDeviceTaint } from "./slice-rules.js";
+import type { DeviceTaintRule } from "../../gen/resource-v1.ts";
+import { ageOf } from "../../meta/duration.ts";
+import type { Given } from "../../resource.ts";
+import { DEVICE_TAINT_RULES } from "../../resources.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { validateConditions } from "../../validation/validate-conditions.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { validateCsiDriverName } from "../storage/driver-parameters.ts";
+import { METADATA_ONLY, NO_WARNINGS, withMetadataOf, workloadStrategy } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validatePoolName } from "./claim-status-rules.ts";
+import { validateDnsLabel, validateMaxItems } from "./device-request-rules.ts";
+import { validateDeviceTaint } from "./slice-rules.ts";
 
 const MAX_CONDITIONS = 8;
 

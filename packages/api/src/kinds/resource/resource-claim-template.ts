@@ -1,13 +1,13 @@
 /** Claim templates: each pod that refers to one gets its own claim. */
-import { loadDeviceSelectors } from "../../cel/load-device-selectors.js";
-import { equalTrees } from "../../codec/json-tree.js";
-import type { ResourceClaimTemplate } from "../../gen/resource-v1.js";
-import { validateLabels } from "../../validation/validate-meta.js";
-import { AGE, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { applyClaimSpecDefaults, validateClaimSpec } from "./device-request-rules.js";
+import { loadDeviceSelectors } from "../../cel/load-device-selectors.ts";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { ResourceClaimTemplate } from "../../gen/resource-v1.ts";
+import { validateLabels } from "../../validation/validate-meta.ts";
+import { AGE, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { applyClaimSpecDefaults, validateClaimSpec } from "./device-request-rules.ts";
 
 export const RESOURCE_CLAIM_TEMPLATE: KindDefinition<ResourceClaimTemplate> = {
   group: "resource.k8s.io",

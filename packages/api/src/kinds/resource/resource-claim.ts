@@ -1,20 +1,20 @@
 /** Resource claims: the devices that a pod needs, the allocated devices, and the pods that use them. */
-import { loadDeviceSelectors } from "../../cel/load-device-selectors.js";
-import { equalTrees } from "../../codec/json-tree.js";
-import type { ResourceClaim } from "../../gen/resource-v1.js";
-import type { Resource } from "../../resource.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
+import { loadDeviceSelectors } from "../../cel/load-device-selectors.ts";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { ResourceClaim } from "../../gen/resource-v1.ts";
+import type { Resource } from "../../resource.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
 import {
   METADATA_ONLY,
   NO_WARNINGS,
   specAndStatusStrategy,
   withMetadataOf,
-} from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateClaimStatus } from "./claim-status-rules.js";
-import { applyClaimSpecDefaults, validateClaimSpec } from "./device-request-rules.js";
+} from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateClaimStatus } from "./claim-status-rules.ts";
+import { applyClaimSpecDefaults, validateClaimSpec } from "./device-request-rules.ts";
 
 const CLAIMS: Resource<ResourceClaim> = {
   group: "resource.k8s.io",

@@ -1,10 +1,10 @@
 /** Resource slices: devices that a driver offers. Each slice holds a part of a pool. */
-import type { ResourceSlice } from "../../gen/resource-v1.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateSlice } from "./slice-rules.js";
+import type { ResourceSlice } from "../../gen/resource-v1.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateSlice } from "./slice-rules.ts";
 
 export const RESOURCE_SLICE: KindDefinition<ResourceSlice> = {
   group: "resource.k8s.io",

@@ -6,19 +6,19 @@ import type {
   DeviceTaint,
   ResourceSlice,
   ResourceSliceSpec,
-} from "../../gen/resource-v1.js";
-import { dnsSubdomainError, labelValueErrors, qualifiedNameErrors } from "../../meta/names.js";
-import type { Given } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { validateCsiDriverName } from "../storage/driver-parameters.js";
-import { validatePoolName } from "./claim-status-rules.js";
+} from "../../gen/resource-v1.ts";
+import { dnsSubdomainError, labelValueErrors, qualifiedNameErrors } from "../../meta/names.ts";
+import type { Given } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { validateCsiDriverName } from "../storage/driver-parameters.ts";
+import { validatePoolName } from "./claim-status-rules.ts";
 import {
   EFFECTS,
   validateAttributeName,
   validateMaxItems,
   validateDnsLabel,
   validateUniqueNames,
-} from "./device-request-rules.js";
+} from "./device-request-rules.ts";
 
 const MAX_DEVICES = 128;
 /** Maximum number of devices in a slice if a device has taints or consumes counters. */

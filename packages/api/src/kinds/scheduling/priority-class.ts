@@ -1,13 +1,13 @@
 /** Priority classes: names for the importance of pods. */
-import type { PriorityClass } from "../../gen/scheduling-v1.js";
-import { PRIORITY_CLASSES } from "../../resources.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { checkImmutable } from "../../validation/validate-amount.js";
-import { AGE, booleanColumn, column, integerColumn, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { MAX_USER_PRIORITY, SYSTEM_PREFIX, SYSTEM_PRIORITY_CLASSES } from "./system-priorities.js";
+import type { PriorityClass } from "../../gen/scheduling-v1.ts";
+import { PRIORITY_CLASSES } from "../../resources.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { checkImmutable } from "../../validation/validate-amount.ts";
+import { AGE, booleanColumn, column, integerColumn, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { MAX_USER_PRIORITY, SYSTEM_PREFIX, SYSTEM_PRIORITY_CLASSES } from "./system-priorities.ts";
 
 const PREEMPTION_POLICIES = ["PreemptLowerPriority", "Never"];
 

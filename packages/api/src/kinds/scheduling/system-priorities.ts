@@ -1,5 +1,5 @@
 /** The priority classes of every cluster (k8s.io/kubernetes pkg/apis/scheduling/v1/helpers.go). */
-import type { PriorityClass } from "../../gen/scheduling-v1.js";
+import type { PriorityClass } from "../../gen/scheduling-v1.ts";
 
 /** The prefix of names that are reserved for the system. */
 export const SYSTEM_PREFIX = "system-";

@@ -2,7 +2,7 @@
  * Validation of snapshots, snapshot contents and snapshot classes, with the messages of Kubernetes'
  * definitions.
  */
-import type { FieldErrors } from "../../validation/field-errors.js";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 const POLICIES = ["Delete", "Retain"];
 

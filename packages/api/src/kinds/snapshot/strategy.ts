@@ -1,5 +1,5 @@
-import type { WriteStrategy } from "../kind-definition.js";
-import { workloadStrategy, type WithSpecAndStatus } from "../strategies.js";
+import type { WriteStrategy } from "../kind-definition.ts";
+import { workloadStrategy, type WithSpecAndStatus } from "../strategies.ts";
 
 /**
  * The strategy for objects that have no status until a controller writes it. Snapshot controllers

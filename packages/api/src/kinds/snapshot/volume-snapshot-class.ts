@@ -1,11 +1,11 @@
 /** Snapshot classes: which driver takes the snapshots, and whether they are deleted or retained. */
-import type { VolumeSnapshotClass } from "../../gen/snapshot-v1.js";
-import { VOLUME_SNAPSHOT_CLASSES } from "../../resources.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateDeletionPolicy, validateDriver } from "./snapshot-rules.js";
+import type { VolumeSnapshotClass } from "../../gen/snapshot-v1.ts";
+import { VOLUME_SNAPSHOT_CLASSES } from "../../resources.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateDeletionPolicy, validateDriver } from "./snapshot-rules.ts";
 
 export const VOLUME_SNAPSHOT_CLASS: KindDefinition<VolumeSnapshotClass> = {
   ...VOLUME_SNAPSHOT_CLASSES,

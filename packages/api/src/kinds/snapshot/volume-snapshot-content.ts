@@ -1,18 +1,18 @@
 /** Snapshot contents: a snapshot in the storage system, and the VolumeSnapshot that it belongs to. */
-import type { VolumeSnapshotContent } from "../../gen/snapshot-v1.js";
-import { VOLUME_SNAPSHOT_CONTENTS } from "../../resources.js";
-import { AGE, booleanColumn, column, integerColumn, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+import type { VolumeSnapshotContent } from "../../gen/snapshot-v1.ts";
+import { VOLUME_SNAPSHOT_CONTENTS } from "../../resources.ts";
+import { AGE, booleanColumn, column, integerColumn, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 import {
   checkSourceUnchanged,
   validateDeletionPolicy,
   validateDriver,
   validateSource,
-} from "./snapshot-rules.js";
-import { controllerStatusStrategy } from "./strategy.js";
+} from "./snapshot-rules.ts";
+import { controllerStatusStrategy } from "./strategy.ts";
 
 const SOURCES = ["volumeHandle", "snapshotHandle"] as const;
 

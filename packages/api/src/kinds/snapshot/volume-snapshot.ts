@@ -1,14 +1,14 @@
 /** Volume snapshots: created from a claim's volume, or bound to an existing snapshot in the storage system. */
-import type { VolumeSnapshot } from "../../gen/snapshot-v1.js";
-import { ageOf } from "../../meta/duration.js";
-import { VOLUME_SNAPSHOTS } from "../../resources.js";
-import { AGE, booleanColumn, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS } from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { checkSourceUnchanged, validateSource } from "./snapshot-rules.js";
-import { controllerStatusStrategy } from "./strategy.js";
+import type { VolumeSnapshot } from "../../gen/snapshot-v1.ts";
+import { ageOf } from "../../meta/duration.ts";
+import { VOLUME_SNAPSHOTS } from "../../resources.ts";
+import { AGE, booleanColumn, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS } from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { checkSourceUnchanged, validateSource } from "./snapshot-rules.ts";
+import { controllerStatusStrategy } from "./strategy.ts";
 
 const SOURCES = ["volumeSnapshotContentName", "persistentVolumeClaimName"] as const;
 

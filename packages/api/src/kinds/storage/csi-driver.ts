@@ -1,14 +1,14 @@
 /** CSI drivers: the storage drivers of the cluster and their capabilities. */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { CSIDriver, CSIDriverSpec, TokenRequest } from "../../gen/storage-v1.js";
-import type { Given } from "../../resource.js";
-import { CSI_DRIVERS } from "../../resources.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { withDefaults } from "../../validation/type-definition.js";
-import { AGE, booleanColumn, column, listText, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { CSIDriver, CSIDriverSpec, TokenRequest } from "../../gen/storage-v1.ts";
+import type { Given } from "../../resource.ts";
+import { CSI_DRIVERS } from "../../resources.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { withDefaults } from "../../validation/type-definition.ts";
+import { AGE, booleanColumn, column, listText, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 
 const DEFAULTS: CSIDriverSpec = {
   attachRequired: true,

@@ -1,15 +1,15 @@
 /** CSI nodes: the storage drivers on a node. Each object has the name of its node. */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { CSINode, CSINodeDriver } from "../../gen/storage-v1.js";
-import { indexIn } from "../../list-search.js";
-import { qualifiedNameErrors } from "../../meta/names.js";
-import type { Given } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { AGE, integerColumn, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { validateCsiDriverName } from "./driver-parameters.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { CSINode, CSINodeDriver } from "../../gen/storage-v1.ts";
+import { indexIn } from "../../list-search.ts";
+import { qualifiedNameErrors } from "../../meta/names.ts";
+import type { Given } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { AGE, integerColumn, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { validateCsiDriverName } from "./driver-parameters.ts";
 
 export const CSI_NODE: KindDefinition<CSINode> = {
   group: "storage.k8s.io",

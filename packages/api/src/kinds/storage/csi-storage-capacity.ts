@@ -1,16 +1,16 @@
 /** Storage capacity: the space that is left for a storage class in a part of the cluster. */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { CSIStorageCapacity } from "../../gen/storage-v1.js";
-import { dnsSubdomainError } from "../../meta/names.js";
-import { parseQuantity } from "../../meta/quantity.js";
-import type { Given } from "../../resource.js";
-import { nodeLabelDeprecation, nodeTermWarnings } from "../../types/deprecated-node-labels.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { validateSelector } from "../../validation/validate-selector.js";
-import { column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { CSIStorageCapacity } from "../../gen/storage-v1.ts";
+import { dnsSubdomainError } from "../../meta/names.ts";
+import { parseQuantity } from "../../meta/quantity.ts";
+import type { Given } from "../../resource.ts";
+import { nodeLabelDeprecation, nodeTermWarnings } from "../../types/deprecated-node-labels.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { validateSelector } from "../../validation/validate-selector.ts";
+import { column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 
 export const CSI_STORAGE_CAPACITY: KindDefinition<CSIStorageCapacity> = {
   group: "storage.k8s.io",

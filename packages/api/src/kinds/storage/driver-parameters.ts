@@ -1,7 +1,7 @@
 /** The common part of storage classes: a driver, and parameters that only the driver understands. */
-import { equalTrees } from "../../codec/json-tree.js";
-import { dnsSubdomainError, qualifiedNameErrors } from "../../meta/names.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import { dnsSubdomainError, qualifiedNameErrors } from "../../meta/names.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
 
 const MAX_PARAMETERS = 512;
 const MAX_PARAMETER_BYTES = 256 * 1024;

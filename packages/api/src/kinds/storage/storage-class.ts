@@ -1,18 +1,18 @@
 /** Storage classes: which driver creates the volumes, and with which parameters. */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { TopologySelectorTerm } from "../../gen/core-v1.js";
-import type { StorageClass } from "../../gen/storage-v1.js";
-import { indexIn } from "../../list-search.js";
-import { qualifiedNameErrors } from "../../meta/names.js";
-import type { Given } from "../../resource.js";
-import { STORAGE_CLASSES } from "../../resources.js";
-import { nodeLabelDeprecation } from "../../types/deprecated-node-labels.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { AGE, booleanColumn, column } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { forbidChanges, validateDriverName, validateParameters } from "./driver-parameters.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { TopologySelectorTerm } from "../../gen/core-v1.ts";
+import type { StorageClass } from "../../gen/storage-v1.ts";
+import { indexIn } from "../../list-search.ts";
+import { qualifiedNameErrors } from "../../meta/names.ts";
+import type { Given } from "../../resource.ts";
+import { STORAGE_CLASSES } from "../../resources.ts";
+import { nodeLabelDeprecation } from "../../types/deprecated-node-labels.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { AGE, booleanColumn, column } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { forbidChanges, validateDriverName, validateParameters } from "./driver-parameters.ts";
 
 const DEFAULT_CLASS = [
   "storageclass.kubernetes.io/is-default-class",

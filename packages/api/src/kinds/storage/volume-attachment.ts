@@ -1,25 +1,25 @@
 /** Volume attachments. The spec requests the attachment, and the status reports the result. */
-import { equalTrees } from "../../codec/json-tree.js";
+import { equalTrees } from "../../codec/json-tree.ts";
 import type {
   VolumeAttachment,
   VolumeAttachmentSource,
   VolumeAttachmentSpec,
   VolumeError,
-} from "../../gen/storage-v1.js";
-import { dnsSubdomainError } from "../../meta/names.js";
-import type { Given, Resource } from "../../resource.js";
-import type { FieldErrors } from "../../validation/field-errors.js";
-import { AGE, booleanColumn, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
+} from "../../gen/storage-v1.ts";
+import { dnsSubdomainError } from "../../meta/names.ts";
+import type { Given, Resource } from "../../resource.ts";
+import type { FieldErrors } from "../../validation/field-errors.ts";
+import { AGE, booleanColumn, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
 import {
   METADATA_ONLY,
   NO_WARNINGS,
   specAndStatusStrategy,
   withMetadataOf,
-} from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { bytesOf, validateCsiDriverName } from "./driver-parameters.js";
+} from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { bytesOf, validateCsiDriverName } from "./driver-parameters.ts";
 
 const VOLUME_ATTACHMENTS: Resource<VolumeAttachment> = {
   group: "storage.k8s.io",

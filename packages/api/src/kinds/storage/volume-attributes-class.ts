@@ -1,10 +1,10 @@
 /** Volume attributes classes: attributes of a volume that can change while it is in use. */
-import type { VolumeAttributesClass } from "../../gen/storage-v1.js";
-import { AGE, column, NAME } from "../columns.js";
-import type { KindDefinition } from "../kind-definition.js";
-import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.js";
-import { COLLECTION_VERBS } from "../verbs.js";
-import { forbidChanges, validateDriverName, validateParameters } from "./driver-parameters.js";
+import type { VolumeAttributesClass } from "../../gen/storage-v1.ts";
+import { AGE, column, NAME } from "../columns.ts";
+import type { KindDefinition } from "../kind-definition.ts";
+import { METADATA_ONLY, NO_WARNINGS, clientOwnedStrategy } from "../strategies.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
+import { forbidChanges, validateDriverName, validateParameters } from "./driver-parameters.ts";
 
 export const VOLUME_ATTRIBUTES_CLASS: KindDefinition<VolumeAttributesClass> = {
   group: "storage.k8s.io",

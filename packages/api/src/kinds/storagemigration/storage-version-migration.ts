@@ -1,19 +1,19 @@
 /** Requests to store all objects of a resource again, in its current version and with the current key. */
-import { equalTrees } from "../../codec/json-tree.js";
-import type { StorageVersionMigration } from "../../gen/storagemigration-v1.js";
-import { dns1035LabelError, dnsSubdomainError } from "../../meta/names.js";
-import type { Given, Resource } from "../../resource.js";
-import { validateConditions } from "../../validation/validate-conditions.js";
-import { column, NAME } from "../columns.js";
-import type { KindDefinition, KindValidationRules } from "../kind-definition.js";
+import { equalTrees } from "../../codec/json-tree.ts";
+import type { StorageVersionMigration } from "../../gen/storagemigration-v1.ts";
+import { dns1035LabelError, dnsSubdomainError } from "../../meta/names.ts";
+import type { Given, Resource } from "../../resource.ts";
+import { validateConditions } from "../../validation/validate-conditions.ts";
+import { column, NAME } from "../columns.ts";
+import type { KindDefinition, KindValidationRules } from "../kind-definition.ts";
 import {
   METADATA_ONLY,
   NO_WARNINGS,
   specAndStatusStrategy,
   withMetadataOf,
-} from "../strategies.js";
-import { statusSubresource } from "../subresources.js";
-import { COLLECTION_VERBS } from "../verbs.js";
+} from "../strategies.ts";
+import { statusSubresource } from "../subresources.ts";
+import { COLLECTION_VERBS } from "../verbs.ts";
 
 export const STORAGE_VERSION_MIGRATIONS: Resource<StorageVersionMigration> = {
   group: "storagemigration.k8s.io",

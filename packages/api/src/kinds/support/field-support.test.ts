@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { loadSchema } from "../../load-schema.js";
-import { isListType, type TypeRef } from "../../schema/schema.js";
-import { DISABLED_FIELDS } from "../../types/disabled-fields.js";
-import { FIELD_SUPPORT, SUPPORT_ROOTS } from "./field-support.js";
-import { unappliedWarnings } from "./unapplied-warnings.js";
+import { loadSchema } from "../../load-schema.ts";
+import { isListType, type TypeRef } from "../../schema/schema.ts";
+import { DISABLED_FIELDS } from "../../types/disabled-fields.ts";
+import { FIELD_SUPPORT, SUPPORT_ROOTS } from "./field-support.ts";
+import { unappliedWarnings } from "./unapplied-warnings.ts";
 
 const schema = loadSchema();
 const PREFIX = "io.k8s.api.";

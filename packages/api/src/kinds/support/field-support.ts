@@ -5,10 +5,10 @@
  * Kubernetes (`types/disabled-fields.ts`). Pure.
  */
 import { isRecord } from "@sagong/base";
-import type { Tree } from "../../codec/json-tree.js";
-import { LOCAL_PROVISIONER } from "../../types/volume-binding.js";
-import { SOURCE_RANGES_ANNOTATION } from "../core/service-types.js";
-import { CONTROLLER_NAME } from "../networking/ingress-class.js";
+import type { Tree } from "../../codec/json-tree.ts";
+import { LOCAL_PROVISIONER } from "../../types/volume-binding.ts";
+import { SOURCE_RANGES_ANNOTATION } from "../core/service-types.ts";
+import { CONTROLLER_NAME } from "../networking/ingress-class.ts";
 
 export interface TypeSupport {
   /** Fields that have the effect that they have in Kubernetes, separated by spaces. */

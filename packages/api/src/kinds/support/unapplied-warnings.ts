@@ -1,10 +1,10 @@
 /** Warnings about fields and annotations that Sagong does not apply, from `field-support.ts`. */
 import { isRecord } from "@sagong/base";
-import type { Tree } from "../../codec/json-tree.js";
-import type { Schema } from "../../schema/schema.js";
-import { mapTypes, pathText } from "../../types/map-types.js";
-import { isInternalAnnotation } from "../core/service-types.js";
-import { APPLIED_ANNOTATIONS, FIELD_SUPPORT, type ReportedFields } from "./field-support.js";
+import type { Tree } from "../../codec/json-tree.ts";
+import type { Schema } from "../../schema/schema.ts";
+import { mapTypes, pathText } from "../../types/map-types.ts";
+import { isInternalAnnotation } from "../core/service-types.ts";
+import { APPLIED_ANNOTATIONS, FIELD_SUPPORT, type ReportedFields } from "./field-support.ts";
 
 const WARNED: ReadonlyMap<string, readonly ReportedFields[]> = new Map(
   Object.entries(FIELD_SUPPORT).flatMap(([name, { reported = [] }]) => {

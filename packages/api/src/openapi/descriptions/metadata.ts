@@ -1,5 +1,5 @@
 /** Texts of `kubectl explain` for the metadata of all objects. */
-import type { TypeSentences } from "./sentences.js";
+import type { TypeSentences } from "./sentences.ts";
 
 export const METADATA: TypeSentences = {
   "meta.v1.ObjectMeta": {

@@ -1,5 +1,5 @@
 /** Texts of `kubectl explain` for services, ingresses and network policies. */
-import type { TypeSentences } from "./sentences.js";
+import type { TypeSentences } from "./sentences.ts";
 
 export const NETWORK: TypeSentences = {
   "core.v1.Service": {

@@ -1,5 +1,5 @@
 /** Texts of `kubectl explain` for pods and their parts. */
-import type { TypeSentences } from "./sentences.js";
+import type { TypeSentences } from "./sentences.ts";
 
 export const PODS: TypeSentences = {
   "core.v1.Pod": {

@@ -1,5 +1,5 @@
 /** Texts of `kubectl explain` for autoscaling, disruption budgets, priorities and access control. */
-import type { TypeSentences } from "./sentences.js";
+import type { TypeSentences } from "./sentences.ts";
 
 const RULES = "Permissions of the role. Rules can only allow, not deny.";
 const SUBJECTS = "Users, groups and service accounts that get the role.";

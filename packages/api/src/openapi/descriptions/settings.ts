@@ -1,5 +1,5 @@
 /** Texts of `kubectl explain` for config maps, secrets, quotas, limits, accounts and nodes. */
-import type { TypeSentences } from "./sentences.js";
+import type { TypeSentences } from "./sentences.ts";
 
 const IMMUTABLE = "Whether the data can never be changed again. Default: false.";
 

@@ -1,5 +1,5 @@
 /** Texts of `kubectl explain` for volumes and claims. */
-import type { TypeSentences } from "./sentences.js";
+import type { TypeSentences } from "./sentences.ts";
 
 export const STORAGE: TypeSentences = {
   "core.v1.PersistentVolumeClaim": {

@@ -1,5 +1,5 @@
 /** Texts of `kubectl explain` for the kinds that create pods. */
-import type { TypeSentences } from "./sentences.js";
+import type { TypeSentences } from "./sentences.ts";
 
 const MIN_READY =
   "Time in seconds that a new pod must be ready before it counts as available. Default: 0.";

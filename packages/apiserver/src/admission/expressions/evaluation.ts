@@ -16,8 +16,8 @@ import {
   type Value,
 } from "@sagong/api/cel";
 import type { KindDefinition } from "@sagong/api/kinds";
-import type { VersionedAttributes } from "../matching/versioned-attributes.js";
-import type { AccessDecisionCache } from "./access-answers.js";
+import type { VersionedAttributes } from "../matching/versioned-attributes.ts";
+import type { AccessDecisionCache } from "./access-answers.ts";
 
 /** The cost budget of a policy, per binding (RuntimeCELCostBudget). */
 export const POLICY_BUDGET = 10_000_000;

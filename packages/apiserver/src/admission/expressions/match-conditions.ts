@@ -7,7 +7,7 @@ import {
 } from "@sagong/api/cel";
 import type { MatchCondition } from "@sagong/api/gen/admissionregistration-v1";
 import { errorText } from "@sagong/base";
-import { CONDITIONS_BUDGET, BudgetedEvaluator, ExpressionError } from "./evaluation.js";
+import { CONDITIONS_BUDGET, BudgetedEvaluator, ExpressionError } from "./evaluation.ts";
 
 export class MatchConditions {
   readonly #conditions: readonly (readonly [string, CompiledExpression])[];

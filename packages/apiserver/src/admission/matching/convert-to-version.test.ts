@@ -10,8 +10,8 @@ import { schemalessDefinition, serveCustomResources } from "@sagong/fixtures/cus
 import { webhookServer } from "@sagong/fixtures/webhook-server";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, expect, it } from "vitest";
-import { WebhookClient } from "../../webhook/webhook-client.js";
-import { createAdmission } from "../create-admission.js";
+import { WebhookClient } from "../../webhook/webhook-client.ts";
+import { createAdmission } from "../create-admission.ts";
 
 interface Note extends KubeObject {
   readonly spec?: { readonly text?: string; readonly words?: readonly string[] };

@@ -2,10 +2,10 @@
 import { badRequest, invalid, type KubeObject } from "@sagong/api";
 import { type KindDefinition, readObject } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
-import { applyDefaults, fromStored, toStored } from "../../storage/stored-form.js";
-import type { AdmissionReader, AdmissionRequest } from "../admission.js";
-import { convertToVersion } from "./convert-to-version.js";
-import { findSubresource } from "./subresource.js";
+import { applyDefaults, fromStored, toStored } from "../../storage/stored-form.ts";
+import type { AdmissionReader, AdmissionRequest } from "../admission.ts";
+import { convertToVersion } from "./convert-to-version.ts";
+import { findSubresource } from "./subresource.ts";
 
 export interface MutatedObject {
   /** Version of the changed object. */

@@ -4,7 +4,7 @@
  */
 import type { KubeObject } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
-import type { AdmissionRequest } from "../admission.js";
+import type { AdmissionRequest } from "../admission.ts";
 
 export class Reinvocation {
   /** Webhooks and policies that have seen the current object and must run again if it changes. */

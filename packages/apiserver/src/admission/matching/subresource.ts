@@ -1,5 +1,5 @@
 import type { KindDefinition, Subresource } from "@sagong/api/kinds";
-import type { AdmissionRequest } from "../admission.js";
+import type { AdmissionRequest } from "../admission.ts";
 
 /** The subresource with this name. Undefined for whole objects. */
 export function findSubresource(

@@ -5,11 +5,11 @@
 import { apiVersionOf, type KubeObject, NAMESPACES, notFound, type Resource } from "@sagong/api";
 import { type KindDefinition, userInfo } from "@sagong/api/kinds";
 import type { Labels } from "@sagong/api/selectors";
-import { fromStored } from "../../storage/stored-form.js";
-import type { AdmissionReader, AdmissionRequest } from "../admission.js";
-import type { KindOfWrite } from "../write-kind-cache.js";
-import { needsAsyncConversion, convertToVersion } from "./convert-to-version.js";
-import { findSubresource } from "./subresource.js";
+import { fromStored } from "../../storage/stored-form.ts";
+import type { AdmissionReader, AdmissionRequest } from "../admission.ts";
+import type { KindOfWrite } from "../write-kind-cache.ts";
+import { needsAsyncConversion, convertToVersion } from "./convert-to-version.ts";
+import { findSubresource } from "./subresource.ts";
 
 export class VersionedAttributes {
   readonly request: AdmissionRequest;

@@ -11,8 +11,8 @@ import type {
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { isReview, type KindDefinition } from "@sagong/api/kinds";
 import { type LabelMatcher, labelMatcher } from "@sagong/api/selectors";
-import { WriteKindCache, type KindOfWrite } from "../write-kind-cache.js";
-import type { VersionedAttributes } from "./versioned-attributes.js";
+import { WriteKindCache, type KindOfWrite } from "../write-kind-cache.ts";
+import type { VersionedAttributes } from "./versioned-attributes.ts";
 
 /** A match between a rule and a version of the written resource. */
 interface RuleMatch {

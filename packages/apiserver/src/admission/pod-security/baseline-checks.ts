@@ -12,7 +12,7 @@ import {
   quoteAll,
   offendingPartsText,
   sortUnique,
-} from "./violation.js";
+} from "./violation.ts";
 
 const APP_ARMOR_PREFIX = "container.apparmor.security.beta.kubernetes.io/";
 const isFreeAppArmor = (type: string | undefined): boolean =>

@@ -7,8 +7,8 @@ import { PROCESS_HANDLER } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { addToGroup } from "@sagong/base";
-import { findViolations } from "./find-violations.js";
-import { type LevelVersion, levelVersionText } from "./pod-policy.js";
+import { findViolations } from "./find-violations.ts";
+import { type LevelVersion, levelVersionText } from "./pod-policy.ts";
 
 /** Maximum number of checked pods (defaultNamespaceMaxPodsToCheck). */
 const MAX_PODS = 3_000;

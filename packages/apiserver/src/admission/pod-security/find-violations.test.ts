@@ -1,7 +1,7 @@
 import type { Container, PodSpec, SecurityContext } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import type { LevelVersion } from "./pod-policy.js";
-import { findViolations, violationText } from "./find-violations.js";
+import type { LevelVersion } from "./pod-policy.ts";
+import { findViolations, violationText } from "./find-violations.ts";
 
 const container = (
   securityContext?: SecurityContext,

@@ -15,9 +15,9 @@ import {
   createSysctlCheck,
   unlessInUserNamespace,
   windowsHostProcess,
-} from "./baseline-checks.js";
-import { hostProcesses } from "./host-processes.js";
-import type { LevelVersion } from "./pod-policy.js";
+} from "./baseline-checks.ts";
+import { hostProcesses } from "./host-processes.ts";
+import type { LevelVersion } from "./pod-policy.ts";
 import {
   allowPrivilegeEscalation,
   fewCapabilities,
@@ -26,8 +26,8 @@ import {
   runAsUser,
   seccompDemanded,
   unlessOnWindows,
-} from "./restricted-checks.js";
-import type { Check, PodOrTemplate, Violation } from "./violation.js";
+} from "./restricted-checks.ts";
+import type { Check, PodOrTemplate, Violation } from "./violation.ts";
 
 /** The variants of a check. Each variant names the first Kubernetes minor version that uses it. */
 type Forms = readonly (readonly [since: number, check: Check])[];

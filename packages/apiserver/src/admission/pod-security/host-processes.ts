@@ -4,8 +4,8 @@
  */
 import { nodeNameOf } from "@sagong/api/access";
 import { HOST_PROCESS_CHECK, isHostImage, PROCESS_HANDLER } from "@sagong/api/extensions";
-import type { AdmissionRequest } from "../admission.js";
-import { type Check, containersText, matchingContainerNames } from "./violation.js";
+import type { AdmissionRequest } from "../admission.ts";
+import { type Check, containersText, matchingContainerNames } from "./violation.ts";
 
 export const hostProcesses: Check = (pod) => {
   const reason = "host processes";

@@ -4,7 +4,7 @@
  */
 import { writeJson } from "@sagong/api/codec";
 import { FieldErrors } from "@sagong/api/validation";
-import { AdmissionSettingsError } from "../settings-error.js";
+import { AdmissionSettingsError } from "../settings-error.ts";
 import {
   isVersion,
   type Level,
@@ -14,7 +14,7 @@ import {
   MODES,
   type PodPolicy,
   VERSION_FORM,
-} from "./pod-policy.js";
+} from "./pod-policy.ts";
 
 export interface PodSecuritySettings {
   /** Policy for namespaces without labels. */

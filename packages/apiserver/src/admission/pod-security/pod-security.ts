@@ -7,11 +7,11 @@ import { invalid, type KubeObject, NAMESPACES, PODS, RUNTIME_CLASSES } from "@sa
 import { NETWORK_SYSCTLS, ULIMITS } from "@sagong/api/extensions";
 import type { Namespace, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { FieldErrors } from "@sagong/api/validation";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.js";
-import { admissionForbidden } from "../admission-forbidden.js";
-import { existingPodWarnings } from "./existing-pods.js";
-import { findViolations, violationText } from "./find-violations.js";
-import { isHostProcessCheck } from "./host-processes.js";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.ts";
+import { admissionForbidden } from "../admission-forbidden.ts";
+import { existingPodWarnings } from "./existing-pods.ts";
+import { findViolations, violationText } from "./find-violations.ts";
+import { isHostProcessCheck } from "./host-processes.ts";
 import {
   isStricter,
   MODES,
@@ -19,9 +19,9 @@ import {
   policyOf,
   PREFIX,
   levelVersionText,
-} from "./pod-policy.js";
-import type { PodSecuritySettings } from "./pod-security-settings.js";
-import type { PodOrTemplate } from "./violation.js";
+} from "./pod-policy.ts";
+import type { PodSecuritySettings } from "./pod-security-settings.ts";
+import type { PodOrTemplate } from "./violation.ts";
 
 const TEMPLATES: readonly string[] = [
   "cronjobs.batch",

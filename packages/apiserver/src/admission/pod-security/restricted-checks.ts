@@ -1,7 +1,7 @@
 /** Additional checks of the level `restricted`, which requires pods to give up privileges that they do not need. */
 import { allContainers } from "@sagong/api";
 import type { Volume } from "@sagong/api/gen/core-v1";
-import { seccompProfile } from "./baseline-checks.js";
+import { seccompProfile } from "./baseline-checks.ts";
 import {
   type Check,
   containersText,
@@ -10,7 +10,7 @@ import {
   quoteAll,
   offendingPartsText,
   sortUnique,
-} from "./violation.js";
+} from "./violation.ts";
 
 /** Skips the check for Windows pods. Windows has no such settings, and validation refuses them there. */
 export const unlessOnWindows =

@@ -2,9 +2,9 @@
 import type { KubeObject } from "@sagong/api";
 import { isReview, type KindDefinition } from "@sagong/api/kinds";
 import { matchesLabels } from "@sagong/api/selectors";
-import { fromStored } from "../../storage/stored-form.js";
-import type { AdmissionReader } from "../admission.js";
-import type { Binding, Policy } from "./policy-list.js";
+import { fromStored } from "../../storage/stored-form.ts";
+import type { AdmissionReader } from "../admission.ts";
+import type { Binding, Policy } from "./policy-list.ts";
 
 /** An error in the configuration of the policy or the binding. */
 export class ConfigurationError extends Error {

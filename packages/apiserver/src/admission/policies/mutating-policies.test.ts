@@ -12,7 +12,7 @@ import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, describe, expect, it } from "vitest";
-import { createAdmission } from "../create-admission.js";
+import { createAdmission } from "../create-admission.ts";
 
 let opened: MemoryCluster | undefined;
 afterEach(() => opened?.close());

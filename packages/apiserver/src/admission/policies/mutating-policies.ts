@@ -10,16 +10,16 @@ import type {
 } from "@sagong/api/gen/admissionregistration-v1";
 import { MUTATING_ADMISSION_POLICY, MUTATING_ADMISSION_POLICY_BINDING } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.js";
-import { NonRetryableRefusal } from "../final-refusal.js";
-import { finishMutation } from "../matching/mutated-object.js";
-import { Reinvocation } from "../matching/reinvocation.js";
-import { VersionedAttributes } from "../matching/versioned-attributes.js";
-import { findParams } from "./find-params.js";
-import { PolicyCache } from "./policy-cache.js";
-import type { BoundPolicy } from "./policy-list.js";
-import type * as PolicyMutations from "./policy-mutations.js";
-import type { StaticManifests } from "../read-static-manifests.js";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.ts";
+import { NonRetryableRefusal } from "../final-refusal.ts";
+import { finishMutation } from "../matching/mutated-object.ts";
+import { Reinvocation } from "../matching/reinvocation.ts";
+import { VersionedAttributes } from "../matching/versioned-attributes.ts";
+import { findParams } from "./find-params.ts";
+import { PolicyCache } from "./policy-cache.ts";
+import type { BoundPolicy } from "./policy-list.ts";
+import type * as PolicyMutations from "./policy-mutations.ts";
+import type { StaticManifests } from "../read-static-manifests.ts";
 
 const NAME = "MutatingAdmissionPolicy";
 
@@ -48,7 +48,7 @@ export function mutatingPolicies(manifests?: StaticManifests): AdmissionPlugin {
 let cel: typeof PolicyMutations | undefined;
 
 export async function loadMutatingPolicyCode(): Promise<typeof PolicyMutations> {
-  cel ??= await import("./policy-mutations.js");
+  cel ??= await import("./policy-mutations.ts");
   return cel;
 }
 

@@ -1,10 +1,10 @@
 /** Caches the policies of one kind. They are prepared again only after a change. */
 import type { Resource, Stored } from "@sagong/api";
-import type { AdmissionReader, AdmissionRequest } from "../admission.js";
-import { isSubresourceSideEffect } from "../matching/subresource.js";
-import { kindOfWrite } from "../matching/versioned-attributes.js";
-import type { StaticManifests } from "../read-static-manifests.js";
-import { type Binding, type BoundPolicy, type Policy, PolicyList } from "./policy-list.js";
+import type { AdmissionReader, AdmissionRequest } from "../admission.ts";
+import { isSubresourceSideEffect } from "../matching/subresource.ts";
+import { kindOfWrite } from "../matching/versioned-attributes.ts";
+import type { StaticManifests } from "../read-static-manifests.ts";
+import { type Binding, type BoundPolicy, type Policy, PolicyList } from "./policy-list.ts";
 
 const NONE: readonly never[] = [];
 

@@ -1,8 +1,8 @@
 /** All policies of one kind with their bindings, prepared for matching against writes. */
 import type { KubeObject, ResourceCatalogue, Stored } from "@sagong/api";
 import type { MatchResources, ParamKind, ParamRef } from "@sagong/api/gen/admissionregistration-v1";
-import { WriteMatcher } from "../matching/write-matcher.js";
-import { WriteKindCache, type KindOfWrite } from "../write-kind-cache.js";
+import { WriteMatcher } from "../matching/write-matcher.ts";
+import { WriteKindCache, type KindOfWrite } from "../write-kind-cache.ts";
 
 /** The fields that validating and mutating policies have in common. */
 export interface Policy extends KubeObject {

@@ -19,10 +19,10 @@ import {
   inputsOf,
   POLICY_BUDGET,
   type EvaluationInput,
-} from "../expressions/evaluation.js";
-import { MatchConditions } from "../expressions/match-conditions.js";
+} from "../expressions/evaluation.ts";
+import { MatchConditions } from "../expressions/match-conditions.ts";
 
-export { AccessDecisionCache } from "../expressions/access-answers.js";
+export { AccessDecisionCache } from "../expressions/access-answers.ts";
 
 export class PolicyMutations {
   readonly #conditions: MatchConditions;

@@ -21,10 +21,10 @@ import {
   inputsOf,
   POLICY_BUDGET,
   type EvaluationInput,
-} from "../expressions/evaluation.js";
-import { MatchConditions } from "../expressions/match-conditions.js";
+} from "../expressions/evaluation.ts";
+import { MatchConditions } from "../expressions/match-conditions.ts";
 
-export { AccessDecisionCache } from "../expressions/access-answers.js";
+export { AccessDecisionCache } from "../expressions/access-answers.ts";
 
 export interface Denial {
   readonly message: string;

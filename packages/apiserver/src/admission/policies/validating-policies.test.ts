@@ -20,9 +20,9 @@ import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, describe, expect, it } from "vitest";
-import { createAdmission } from "../create-admission.js";
-import { WarningsAndAnnotations } from "../warnings-and-audit-annotations.js";
-import { SERVER_CONTEXT } from "../write-context.js";
+import { createAdmission } from "../create-admission.ts";
+import { WarningsAndAnnotations } from "../warnings-and-audit-annotations.ts";
+import { SERVER_CONTEXT } from "../write-context.ts";
 
 let opened: MemoryCluster | undefined;
 afterEach(() => opened?.close());

@@ -13,16 +13,16 @@ import {
   VALIDATING_ADMISSION_POLICY_BINDING,
 } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.js";
-import type { EvaluationInput } from "../expressions/evaluation.js";
-import { NonRetryableRefusal } from "../final-refusal.js";
-import { VersionedAttributes } from "../matching/versioned-attributes.js";
-import { ConfigurationError, findParams } from "./find-params.js";
-import { PolicyCache } from "./policy-cache.js";
-import type { BoundPolicy } from "./policy-list.js";
-import type * as PolicyVerdicts from "./policy-validator.js";
-import type { Denial, PolicyValidator } from "./policy-validator.js";
-import type { StaticManifests } from "../read-static-manifests.js";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.ts";
+import type { EvaluationInput } from "../expressions/evaluation.ts";
+import { NonRetryableRefusal } from "../final-refusal.ts";
+import { VersionedAttributes } from "../matching/versioned-attributes.ts";
+import { ConfigurationError, findParams } from "./find-params.ts";
+import { PolicyCache } from "./policy-cache.ts";
+import type { BoundPolicy } from "./policy-list.ts";
+import type * as PolicyVerdicts from "./policy-validator.ts";
+import type { Denial, PolicyValidator } from "./policy-validator.ts";
+import type { StaticManifests } from "../read-static-manifests.ts";
 
 type BoundValidatingPolicy = BoundPolicy<
   ValidatingAdmissionPolicy,
@@ -54,7 +54,7 @@ type Cel = typeof PolicyVerdicts;
 let cel: Cel | undefined;
 
 export async function loadValidatingPolicyCode(): Promise<Cel> {
-  cel ??= await import("./policy-validator.js");
+  cel ??= await import("./policy-validator.ts");
   return cel;
 }
 

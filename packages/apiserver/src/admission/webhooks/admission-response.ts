@@ -6,7 +6,7 @@ import { internalError, REASON_CODES } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { errorText, isRecord, limitJsonDepth, stringOrEmpty } from "@sagong/base";
-import { NonRetryableRefusal } from "../final-refusal.js";
+import { NonRetryableRefusal } from "../final-refusal.ts";
 
 export const REVIEW_GROUP = "admission.k8s.io";
 

@@ -11,10 +11,10 @@ import { realClock } from "@sagong/base/real";
 import { type WebhookServer, webhookServer } from "@sagong/fixtures/webhook-server";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, describe, expect, it } from "vitest";
-import type { InProcessClient } from "../../registry/in-process-client.js";
-import { WebhookClient } from "../../webhook/webhook-client.js";
-import { createAdmission } from "../create-admission.js";
-import { SERVER_CONTEXT } from "../write-context.js";
+import type { InProcessClient } from "../../registry/in-process-client.ts";
+import { WebhookClient } from "../../webhook/webhook-client.ts";
+import { createAdmission } from "../create-admission.ts";
+import { SERVER_CONTEXT } from "../write-context.ts";
 
 const closers: (() => unknown)[] = [];
 afterEach(async () => {

@@ -18,16 +18,16 @@ import {
 } from "@sagong/api/kinds";
 import { jsonPatch } from "@sagong/api/patch";
 import { errorText, type Logger } from "@sagong/base";
-import type { WebhookClient } from "../../webhook/webhook-client.js";
-import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.js";
-import { finishMutation } from "../matching/mutated-object.js";
-import { Reinvocation } from "../matching/reinvocation.js";
-import { isSubresourceSideEffect } from "../matching/subresource.js";
-import { VersionedAttributes, kindOfWrite } from "../matching/versioned-attributes.js";
-import type { StaticManifests } from "../read-static-manifests.js";
-import { checkMatchConditions } from "./check-match-conditions.js";
-import { sendAdmissionReview, WebhookFailure } from "./send-admission-review.js";
-import { type Configuration, type PreparedWebhook, WebhookList } from "./webhook-list.js";
+import type { WebhookClient } from "../../webhook/webhook-client.ts";
+import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.ts";
+import { finishMutation } from "../matching/mutated-object.ts";
+import { Reinvocation } from "../matching/reinvocation.ts";
+import { isSubresourceSideEffect } from "../matching/subresource.ts";
+import { VersionedAttributes, kindOfWrite } from "../matching/versioned-attributes.ts";
+import type { StaticManifests } from "../read-static-manifests.ts";
+import { checkMatchConditions } from "./check-match-conditions.ts";
+import { sendAdmissionReview, WebhookFailure } from "./send-admission-review.ts";
+import { type Configuration, type PreparedWebhook, WebhookList } from "./webhook-list.ts";
 
 export interface WebhookPluginDependencies {
   readonly webhooks: WebhookClient;

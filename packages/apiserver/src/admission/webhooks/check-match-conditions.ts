@@ -1,10 +1,10 @@
 import type { KindDefinition } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
-import type { AdmissionReader } from "../admission.js";
-import { admissionForbidden } from "../admission-forbidden.js";
-import type { MatchConditions } from "../expressions/match-conditions.js";
-import type { VersionedAttributes } from "../matching/versioned-attributes.js";
-import type { Webhook } from "./webhook-list.js";
+import type { AdmissionReader } from "../admission.ts";
+import { admissionForbidden } from "../admission-forbidden.ts";
+import type { MatchConditions } from "../expressions/match-conditions.ts";
+import type { VersionedAttributes } from "../matching/versioned-attributes.ts";
+import type { Webhook } from "./webhook-list.ts";
 
 const COMPILED = new WeakMap<Webhook, MatchConditions>();
 
@@ -20,7 +20,7 @@ export async function checkMatchConditions(
   const { matchConditions = [], failurePolicy } = webhook;
   if (matchConditions.length === 0) return true;
   // Loaded on demand, because CEL is a large module and few webhooks have conditions.
-  const cel = await import("../expressions/webhook-conditions.js");
+  const cel = await import("../expressions/webhook-conditions.ts");
   const conditions = COMPILED.get(webhook) ?? cel.webhookConditions(matchConditions);
   COMPILED.set(webhook, conditions);
   const access = new cel.AccessDecisionCache(authorizer);

@@ -3,16 +3,16 @@ import { randomUUID } from "node:crypto";
 import { badRequest } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
-import type { WebhookClient } from "../../webhook/webhook-client.js";
-import type { VersionedAttributes } from "../matching/versioned-attributes.js";
+import type { WebhookClient } from "../../webhook/webhook-client.ts";
+import type { VersionedAttributes } from "../matching/versioned-attributes.ts";
 import {
   decodePatch,
   webhookRefusal,
   REVIEW_GROUP,
   type AdmissionResponse,
   parseAdmissionResponse,
-} from "./admission-response.js";
-import type { Webhook } from "./webhook-list.js";
+} from "./admission-response.ts";
+import type { Webhook } from "./webhook-list.ts";
 
 /** The webhook could not be reached, or its response was invalid. The failure policy decides what happens. */
 export class WebhookFailure extends Error {

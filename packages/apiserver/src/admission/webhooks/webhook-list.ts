@@ -6,8 +6,8 @@ import type {
   ValidatingWebhook,
   ValidatingWebhookConfiguration,
 } from "@sagong/api/gen/admissionregistration-v1";
-import { WriteMatcher } from "../matching/write-matcher.js";
-import { WriteKindCache, type KindOfWrite } from "../write-kind-cache.js";
+import { WriteMatcher } from "../matching/write-matcher.ts";
+import { WriteKindCache, type KindOfWrite } from "../write-kind-cache.ts";
 
 export type Webhook = MutatingWebhook | ValidatingWebhook;
 export type Configuration = MutatingWebhookConfiguration | ValidatingWebhookConfiguration;

@@ -7,8 +7,8 @@ import type {
   JwtAuthenticator,
   JwtIssuer,
   PrefixedClaim,
-} from "./authentication-configuration.js";
-import { compileClaimExpression } from "./claim-expressions.js";
+} from "./authentication-configuration.ts";
+import { compileClaimExpression } from "./claim-expressions.ts";
 
 const MAX_AUTHENTICATORS = 64;
 /**

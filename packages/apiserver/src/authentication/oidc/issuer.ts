@@ -6,9 +6,9 @@
 import { limitJsonDepth } from "@sagong/base";
 import type { Clock } from "@sagong/base";
 import type { createRemoteJWKSet } from "jose";
-import { sendHttpsRequest } from "../../webhook/https-request.js";
-import { AuthenticationError } from "../authenticator.js";
-import type { JwtIssuer } from "./authentication-configuration.js";
+import { sendHttpsRequest } from "../../webhook/https-request.ts";
+import { AuthenticationError } from "../authenticator.ts";
+import type { JwtIssuer } from "./authentication-configuration.ts";
 
 const WELL_KNOWN = "/.well-known/openid-configuration";
 /** Pause before an unreachable issuer is contacted again. */

@@ -9,10 +9,10 @@ import { realClock } from "@sagong/base/real";
 import { openPki } from "@sagong/client/pki";
 import { exportJWK, SignJWT } from "jose";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import type { JwtAuthenticator } from "./authentication-configuration.js";
-import { configurationErrors } from "./check-configuration.js";
-import { JwtTokenAuthenticator } from "./jwt-authenticator.js";
-import { SIGNING_ALGORITHMS } from "./signing-algorithms.js";
+import type { JwtAuthenticator } from "./authentication-configuration.ts";
+import { configurationErrors } from "./check-configuration.ts";
+import { JwtTokenAuthenticator } from "./jwt-authenticator.ts";
+import { SIGNING_ALGORITHMS } from "./signing-algorithms.ts";
 
 const DAY_SECONDS = 86_400;
 const clock = realClock();

@@ -2,11 +2,11 @@
 import type { User } from "@sagong/api";
 import { limitJsonDepth } from "@sagong/base";
 import type { Clock } from "@sagong/base";
-import type { ApiTokens } from "../api-tokens.js";
-import { AuthenticationError } from "../authenticator.js";
-import type { JwtAuthenticator } from "./authentication-configuration.js";
-import { Issuer } from "./issuer.js";
-import { type Claims, mapClaims } from "./map-claims.js";
+import type { ApiTokens } from "../api-tokens.ts";
+import { AuthenticationError } from "../authenticator.ts";
+import type { JwtAuthenticator } from "./authentication-configuration.ts";
+import { Issuer } from "./issuer.ts";
+import { type Claims, mapClaims } from "./map-claims.ts";
 
 /** Allowed clock skew between the provider and this server. */
 const LEEWAY_SECONDS = 300;

@@ -1,10 +1,10 @@
 /** Maps the claims of a verified token to a user, by the rules of the issuer's configuration. Pure. */
 import type { User } from "@sagong/api";
 import { userInfo } from "@sagong/api/kinds";
-import { AuthenticationError } from "../authenticator.js";
-import { CREDENTIAL_ID } from "../client-certificate.js";
-import type { JwtAuthenticator } from "./authentication-configuration.js";
-import { type ClaimExpression, compileClaimExpression } from "./claim-expressions.js";
+import { AuthenticationError } from "../authenticator.ts";
+import { CREDENTIAL_ID } from "../client-certificate.ts";
+import type { JwtAuthenticator } from "./authentication-configuration.ts";
+import { type ClaimExpression, compileClaimExpression } from "./claim-expressions.ts";
 
 export type Claims = Readonly<Record<string, unknown>>;
 

@@ -3,12 +3,12 @@
  * provider is configured, because the CEL code is large.
  */
 import type { Clock } from "@sagong/base";
-import type { AuthenticationOptions } from "../authentication-options.js";
-import type { AnonymousSettings } from "./authentication-configuration.js";
-import { configurationErrors } from "./check-configuration.js";
-import { JwtTokenAuthenticator } from "./jwt-authenticator.js";
-import { readAuthenticationFile } from "./read-configuration.js";
-import { SIGNING_ALGORITHMS } from "./signing-algorithms.js";
+import type { AuthenticationOptions } from "../authentication-options.ts";
+import type { AnonymousSettings } from "./authentication-configuration.ts";
+import { configurationErrors } from "./check-configuration.ts";
+import { JwtTokenAuthenticator } from "./jwt-authenticator.ts";
+import { readAuthenticationFile } from "./read-configuration.ts";
+import { SIGNING_ALGORITHMS } from "./signing-algorithms.ts";
 
 export interface OpenedJwt {
   readonly authenticators: readonly JwtTokenAuthenticator[];

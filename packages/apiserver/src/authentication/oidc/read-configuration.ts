@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { parseKubernetesYaml } from "@sagong/api/codec";
 import { errorText } from "@sagong/base";
-import { checkShape, type Shape } from "../../settings/check-shape.js";
-import type { AuthenticationConfiguration } from "./authentication-configuration.js";
+import { checkShape, type Shape } from "../../settings/check-shape.ts";
+import type { AuthenticationConfiguration } from "./authentication-configuration.ts";
 
 const VERSIONS = ["v1", "v1beta1", "v1alpha1"].map((one) => `apiserver.config.k8s.io/${one}`);
 

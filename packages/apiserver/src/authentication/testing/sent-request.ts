@@ -1,6 +1,6 @@
 /** Creates requests for tests of authenticators. */
 import type { PeerIdentity, PeerCertificateInfo } from "@sagong/rpc";
-import type { SentRequest } from "../authenticator.js";
+import type { SentRequest } from "../authenticator.ts";
 
 export interface SentRequestOptions {
   readonly url?: string;

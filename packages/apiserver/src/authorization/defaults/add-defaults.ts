@@ -1,7 +1,7 @@
 /** Adds Kubernetes' default roles and bindings to a policy if they are missing. Pure. */
 import { keyOf } from "@sagong/api";
-import type { RbacPolicy } from "../rbac/rbac-policy.js";
-import { defaultPolicy } from "./default-policy.js";
+import type { RbacPolicy } from "../rbac/rbac-policy.ts";
+import { defaultPolicy } from "./default-policy.ts";
 
 export function addDefaults(policy: RbacPolicy, hasOwnRoles = true): void {
   const { clusterRoles, clusterRoleBindings, roles, roleBindings } = defaultPolicy(hasOwnRoles);

@@ -3,9 +3,9 @@
  * (cmd/kubeadm). Pure.
  */
 import type { PolicyRule, Subject } from "@sagong/api/gen/rbac-v1";
-import type { NamespaceRole } from "./namespace-roles.js";
-import { resourceRule } from "./rules.js";
-import { groupSubject, userSubject } from "./subjects.js";
+import type { NamespaceRole } from "./namespace-roles.ts";
+import { resourceRule } from "./rules.ts";
+import { groupSubject, userSubject } from "./subjects.ts";
 
 /** kubeadm's group for bootstrap tokens. */
 export const JOINING_NODES = "system:bootstrappers:kubeadm:default-node-token";

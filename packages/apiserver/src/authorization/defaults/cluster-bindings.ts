@@ -1,6 +1,6 @@
 /** Default cluster role bindings of Kubernetes 1.36. Each has the name of its role. Pure. */
 import type { Subject } from "@sagong/api/gen/rbac-v1";
-import { serviceAccountSubject, groupSubject, userSubject } from "./subjects.js";
+import { serviceAccountSubject, groupSubject, userSubject } from "./subjects.ts";
 
 const KNOWN = groupSubject("system:authenticated");
 const SCHEDULER = userSubject("system:kube-scheduler");

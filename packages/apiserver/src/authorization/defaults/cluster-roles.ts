@@ -11,7 +11,7 @@ import {
   READ_AND_UPDATE,
   READ_AND_WRITE,
   WRITE,
-} from "./rules.js";
+} from "./rules.ts";
 
 export const CLUSTER_ROLES: Readonly<Record<string, readonly PolicyRule[]>> = {
   "cluster-admin": [resourceRule("*", "*", "*"), nonResourceRule("*", "*")],

@@ -6,9 +6,9 @@
 import { CONTROLLER_ACCOUNTS } from "@sagong/api/access";
 import { NOTIFY_ROLE, POD_IDENTITY_SIGNER } from "@sagong/api/extensions";
 import type { PolicyRule, Subject } from "@sagong/api/gen/rbac-v1";
-import type { NamespaceRole } from "./namespace-roles.js";
-import { EVENTS, resourceRule, READ, READ_AND_UPDATE } from "./rules.js";
-import { serviceAccountSubject, groupSubject, userSubject } from "./subjects.js";
+import type { NamespaceRole } from "./namespace-roles.ts";
+import { EVENTS, resourceRule, READ, READ_AND_UPDATE } from "./rules.ts";
+import { serviceAccountSubject, groupSubject, userSubject } from "./subjects.ts";
 
 export interface ComponentRole {
   readonly rules: readonly PolicyRule[];

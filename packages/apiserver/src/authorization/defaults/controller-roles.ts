@@ -4,7 +4,7 @@
  * plugin/pkg/auth/authorizer/rbac/bootstrappolicy/controller_policy.go). Pure.
  */
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
-import { EVENTS, resourceRule, READ, READ_AND_UPDATE } from "./rules.js";
+import { EVENTS, resourceRule, READ, READ_AND_UPDATE } from "./rules.ts";
 
 export const CONTROLLER_ROLES: Readonly<Record<string, readonly PolicyRule[]>> = {
   "attachdetach-controller": [

@@ -1,7 +1,7 @@
 /** Roles of the controllers' service accounts. Pure. */
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
-import { CONTROLLER_ROLES } from "./controller-roles.js";
-import { resourceRule } from "./rules.js";
+import { CONTROLLER_ROLES } from "./controller-roles.ts";
+import { resourceRule } from "./rules.ts";
 
 /** Additional rights of Sagong's controllers. */
 const OWN_RULES: Partial<Readonly<Record<string, readonly PolicyRule[]>>> = {

@@ -1,8 +1,8 @@
 import type { User } from "@sagong/api";
 import { controllerUser } from "@sagong/api/access";
 import { describe, expect, it } from "vitest";
-import { RbacPolicy } from "../rbac/rbac-policy.js";
-import { addDefaults } from "./add-defaults.js";
+import { RbacPolicy } from "../rbac/rbac-policy.ts";
+import { addDefaults } from "./add-defaults.ts";
 
 const policy = new RbacPolicy();
 addDefaults(policy);

@@ -12,14 +12,14 @@ import {
   JOINING_BINDINGS,
   JOINING_CLUSTER_ROLES,
   BOOTSTRAP_TOKEN_ROLES,
-} from "./bootstrap-token-roles.js";
-import { CLUSTER_BINDINGS } from "./cluster-bindings.js";
-import { CLUSTER_ROLES } from "./cluster-roles.js";
-import { COMPONENT_NAMESPACE_ROLES, COMPONENT_ROLES } from "./component-roles.js";
-import { controllerRules } from "./controller-rules.js";
-import { NAMESPACE_ROLES } from "./namespace-roles.js";
-import { AUTO_UPDATE } from "./reconcile-role.js";
-import { serviceAccountSubject } from "./subjects.js";
+} from "./bootstrap-token-roles.ts";
+import { CLUSTER_BINDINGS } from "./cluster-bindings.ts";
+import { CLUSTER_ROLES } from "./cluster-roles.ts";
+import { COMPONENT_NAMESPACE_ROLES, COMPONENT_ROLES } from "./component-roles.ts";
+import { controllerRules } from "./controller-rules.ts";
+import { NAMESPACE_ROLES } from "./namespace-roles.ts";
+import { AUTO_UPDATE } from "./reconcile-role.ts";
+import { serviceAccountSubject } from "./subjects.ts";
 
 export interface DefaultPolicy {
   readonly clusterRoles: readonly ClusterRole[];

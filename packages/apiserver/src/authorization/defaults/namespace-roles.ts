@@ -3,8 +3,8 @@
  * plugin/pkg/auth/authorizer/rbac/bootstrappolicy/namespace_policy.go). Pure.
  */
 import type { PolicyRule, Subject } from "@sagong/api/gen/rbac-v1";
-import { EVENTS, resourceRule, READ } from "./rules.js";
-import { serviceAccountSubject, userSubject } from "./subjects.js";
+import { EVENTS, resourceRule, READ } from "./rules.ts";
+import { serviceAccountSubject, userSubject } from "./subjects.ts";
 
 export interface NamespaceRole {
   readonly namespace: string;

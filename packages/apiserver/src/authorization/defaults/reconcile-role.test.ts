@@ -1,6 +1,6 @@
 import type { ClusterRole, ClusterRoleBinding, PolicyRule } from "@sagong/api/gen/rbac-v1";
 import { expect, it } from "vitest";
-import { AUTO_UPDATE, reconcileBinding, reconcileClusterRole } from "./reconcile-role.js";
+import { AUTO_UPDATE, reconcileBinding, reconcileClusterRole } from "./reconcile-role.ts";
 
 const READ: PolicyRule = { apiGroups: [""], resources: ["pods"], verbs: ["get", "list"] };
 const OWN: PolicyRule = { apiGroups: ["example.com"], resources: ["boats"], verbs: ["*"] };

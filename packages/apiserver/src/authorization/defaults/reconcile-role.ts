@@ -11,7 +11,7 @@ import type {
   PolicyRule,
   RoleBinding,
 } from "@sagong/api/gen/rbac-v1";
-import { findUncoveredRules } from "../rbac/rule-coverage.js";
+import { findUncoveredRules } from "../rbac/rule-coverage.ts";
 
 /** If this annotation is `false`, the object is not reconciled with the defaults. */
 export const AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";

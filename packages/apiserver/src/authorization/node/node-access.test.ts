@@ -4,9 +4,9 @@ import { BACKUP } from "@sagong/api/extensions";
 import { SELECTED_NODE } from "@sagong/api/types";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { CLUSTER_ROLES } from "../defaults/cluster-roles.js";
-import { NodeAuthorizer } from "./node-access.js";
-import { NodeGraph } from "./node-graph.js";
+import { CLUSTER_ROLES } from "../defaults/cluster-roles.ts";
+import { NodeAuthorizer } from "./node-access.ts";
+import { NodeGraph } from "./node-graph.ts";
 
 const graph = new NodeGraph();
 const access = new NodeAuthorizer({ graph, rules: CLUSTER_ROLES["system:node"] ?? [] });

@@ -8,7 +8,7 @@ import { type AccessRules, type Authorizer, type Decision, nodeNameOf } from "@s
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
 import { requiredValueOf } from "@sagong/api/selectors";
 import { ruleAllows } from "@sagong/api/types";
-import type { NodeGraph } from "./node-graph.js";
+import type { NodeGraph } from "./node-graph.ts";
 
 const LEASE_NAMESPACE = "kube-node-lease";
 

@@ -13,7 +13,7 @@ import { SharedParts } from "@sagong/api/codec";
 import { BACKUP } from "@sagong/api/extensions";
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import { SELECTED_NODE } from "@sagong/api/types";
-import { podReferences } from "./pod-references.js";
+import { podReferences } from "./pod-references.ts";
 
 interface KnownPod {
   readonly node: string;

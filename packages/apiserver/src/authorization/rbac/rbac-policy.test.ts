@@ -1,8 +1,8 @@
 import type { AccessAttributes, User } from "@sagong/api";
 import type { PolicyRule, Subject } from "@sagong/api/gen/rbac-v1";
 import { describe, expect, it } from "vitest";
-import { resourceRule, nonResourceRule } from "../defaults/rules.js";
-import { RbacPolicy } from "./rbac-policy.js";
+import { resourceRule, nonResourceRule } from "../defaults/rules.ts";
+import { RbacPolicy } from "./rbac-policy.ts";
 
 const apiGroup = "rbac.authorization.k8s.io";
 const ADA: User = { name: "ada", groups: ["staff", "system:authenticated"] };

@@ -4,7 +4,7 @@ import type {
 } from "@sagong/api/gen/apiextensions-v1";
 import { schemalessDefinition } from "@sagong/fixtures/custom-resources";
 import { describe, expect, it } from "vitest";
-import { acceptNames } from "./accepted-names.js";
+import { acceptNames } from "./accepted-names.ts";
 
 function definition(
   plural: string,

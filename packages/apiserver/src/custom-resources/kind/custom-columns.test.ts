@@ -1,6 +1,6 @@
 import type { KubeObject } from "@sagong/api";
 import { expect, it } from "vitest";
-import { columnsOf } from "./custom-columns.js";
+import { columnsOf } from "./custom-columns.ts";
 
 const NOW_MS = Date.parse("2026-01-01T01:00:00Z");
 const OBJECT = {

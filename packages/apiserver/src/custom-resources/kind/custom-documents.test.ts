@@ -3,7 +3,7 @@ import { loadSchema } from "@sagong/api/load-schema";
 import { encodeOpenApiV2 } from "@sagong/api/openapi";
 import type { JSONSchemaProps } from "@sagong/api/structural";
 import { expect, it } from "vitest";
-import { customDocuments } from "./custom-documents.js";
+import { customDocuments } from "./custom-documents.ts";
 
 const NAMES = {
   group: "example.com",

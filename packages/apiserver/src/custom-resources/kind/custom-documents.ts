@@ -6,7 +6,7 @@ import type { Tree } from "@sagong/api/codec";
 import type { CustomResourceDefinitionVersion } from "@sagong/api/gen/apiextensions-v1";
 import { type Dialect, LIST_META, objectProperties, referenceTo } from "@sagong/api/openapi";
 import type { JSONSchemaProps } from "@sagong/api/structural";
-import { publishedSchema } from "./published-schema.js";
+import { publishedSchema } from "./published-schema.ts";
 
 export interface CustomNames {
   readonly group: string;

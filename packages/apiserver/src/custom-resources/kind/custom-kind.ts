@@ -26,10 +26,10 @@ import type { Schema } from "@sagong/api/schema";
 import type { SelectableField } from "@sagong/api/selectors";
 import { type CustomSchema, loadSchemaRules } from "@sagong/api/structural";
 import { isStandardFinalizer } from "@sagong/api/validation";
-import { columnsOf } from "./custom-columns.js";
-import { customDocuments } from "./custom-documents.js";
-import { checkReplicas, customScale } from "./custom-scale.js";
-import { parseCustomObject } from "./parse-custom-object.js";
+import { columnsOf } from "./custom-columns.ts";
+import { customDocuments } from "./custom-documents.ts";
+import { checkReplicas, customScale } from "./custom-scale.ts";
+import { parseCustomObject } from "./parse-custom-object.ts";
 
 export interface CustomVersion {
   readonly definition: CustomResourceDefinition;

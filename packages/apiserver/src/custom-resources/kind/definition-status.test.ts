@@ -3,7 +3,7 @@ import { definitionCondition } from "@sagong/api/kinds";
 import { loadSchemaRules } from "@sagong/api/structural";
 import { schemalessDefinition } from "@sagong/fixtures/custom-resources";
 import { beforeAll, expect, it } from "vitest";
-import { withComputedStatus } from "./definition-status.js";
+import { withComputedStatus } from "./definition-status.ts";
 
 const NOW = "2026-01-01T00:00:00Z";
 const LATER = "2026-01-01T00:01:00Z";

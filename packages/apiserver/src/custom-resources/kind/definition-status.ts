@@ -11,7 +11,7 @@ import {
 import { checkCustomSchema, type JSONSchemaProps } from "@sagong/api/structural";
 import { FieldErrors } from "@sagong/api/validation";
 import { decodeUtf8 } from "@sagong/base";
-import { acceptNames } from "./accepted-names.js";
+import { acceptNames } from "./accepted-names.ts";
 
 /** Returns the same definition if its status is already correct. */
 export function withComputedStatus(

@@ -15,8 +15,8 @@ import {
   type StreamMedia,
   type Tree,
   TURN,
-} from "./media.js";
-import { yamlBytes } from "./yaml-parts.js";
+} from "./media.ts";
+import { yamlBytes } from "./yaml-parts.ts";
 
 /** Cache of encoded prefixes: one per object kind and per event type. There are only a few. */
 const HEADS = new Map<string, Uint8Array>();

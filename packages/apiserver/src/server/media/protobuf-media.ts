@@ -6,7 +6,7 @@ import { ApiError } from "@sagong/api";
 import { encodeMessage, envelopeHeader, fieldHeader, messageTypeOf } from "@sagong/api/codec";
 import type { Schema } from "@sagong/api/schema";
 import { encodeUtf8 } from "@sagong/base";
-import { type Parts, type StreamMedia, TURN } from "./media.js";
+import { type Parts, type StreamMedia, TURN } from "./media.ts";
 
 export const PROTOBUF = "application/vnd.kubernetes.protobuf";
 const LIST_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta";

@@ -1,8 +1,8 @@
 import { KUBERNETES_YAML } from "@sagong/api/codec";
 import { expect, it } from "vitest";
 import { parse, stringify } from "yaml";
-import { TURN } from "./media.js";
-import { yamlBytes, yamlParts } from "./yaml-parts.js";
+import { TURN } from "./media.ts";
+import { yamlBytes, yamlParts } from "./yaml-parts.ts";
 
 it("writes a typical object in one chunk, with the same output as the YAML library", () => {
   const value = { a: [1, { b: "x\ny\n" }], c: {} };

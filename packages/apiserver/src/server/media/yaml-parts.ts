@@ -2,7 +2,7 @@
 import { KUBERNETES_YAML } from "@sagong/api/codec";
 import { encodeUtf8 } from "@sagong/base";
 import { stringify } from "yaml";
-import { type Tree, TURN } from "./media.js";
+import { type Tree, TURN } from "./media.ts";
 
 /** Maximum number of values in one part. */
 const PART_VALUES = 2_000;

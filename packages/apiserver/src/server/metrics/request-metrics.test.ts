@@ -1,6 +1,6 @@
 import { MetricsRegistry } from "@sagong/base";
 import { expect, it } from "vitest";
-import { type CompletedRequest, RequestMetrics } from "./request-metrics.js";
+import { type CompletedRequest, RequestMetrics } from "./request-metrics.ts";
 
 const EVICTION: CompletedRequest = {
   verb: "POST",

@@ -1,6 +1,6 @@
 import type { MetricsRegistry } from "@sagong/base";
-import type { Turns } from "../../limits/turns.js";
-import type { StartApiServerDependencies } from "../api-server-options.js";
+import type { Turns } from "../../limits/turns.ts";
+import type { StartApiServerDependencies } from "../api-server-options.ts";
 
 /**
  * The parts that a server has opened so far. They are closed in reverse order, when the server

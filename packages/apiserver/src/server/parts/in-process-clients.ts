@@ -6,11 +6,11 @@ import type { User } from "@sagong/api";
 import type { ObjectClient } from "@sagong/client";
 import { headerValues } from "@sagong/client/rest";
 import type { Metadata } from "@sagong/rpc";
-import type { AuditTrail } from "../../audit/audit-trail.js";
-import { impersonate } from "../../authentication/impersonation.js";
-import { AuditedClient } from "../../registry/audited-client.js";
-import { AuthorizedClient } from "../../registry/authorized-client.js";
-import { InProcessClient, type InProcessDependencies } from "../../registry/in-process-client.js";
+import type { AuditTrail } from "../../audit/audit-trail.ts";
+import { impersonate } from "../../authentication/impersonation.ts";
+import { AuditedClient } from "../../registry/audited-client.ts";
+import { AuthorizedClient } from "../../registry/authorized-client.ts";
+import { InProcessClient, type InProcessDependencies } from "../../registry/in-process-client.ts";
 
 export interface InProcessClients {
   /** Acts for the server itself, which may do everything. */

@@ -2,15 +2,15 @@
 import type { Clock, Logger, MetricsRegistry, Random } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { KeyPair } from "@sagong/client/pki";
-import { AggregatedApis } from "../../aggregation/aggregated-apis.js";
-import type { RemoteApi } from "../../aggregation/remote-api.js";
-import { RemoteClient } from "../../aggregation/remote-client.js";
-import { remoteObjects } from "../../aggregation/remote-objects.js";
-import type { RequestHeaderNames } from "../../authentication/request-headers.js";
-import type { RemoteObjects } from "../../registry/other-servers.js";
-import type { Registry } from "../../registry/registry.js";
-import { connectToService } from "../proxy/connect-to-service.js";
-import { type ForwardedRequest, forwardRequest } from "../proxy/forward-request.js";
+import { AggregatedApis } from "../../aggregation/aggregated-apis.ts";
+import type { RemoteApi } from "../../aggregation/remote-api.ts";
+import { RemoteClient } from "../../aggregation/remote-client.ts";
+import { remoteObjects } from "../../aggregation/remote-objects.ts";
+import type { RequestHeaderNames } from "../../authentication/request-headers.ts";
+import type { RemoteObjects } from "../../registry/other-servers.ts";
+import type { Registry } from "../../registry/registry.ts";
+import { connectToService } from "../proxy/connect-to-service.ts";
+import { type ForwardedRequest, forwardRequest } from "../proxy/forward-request.ts";
 
 export interface Aggregation {
   /** Must be started when the server listens. */

@@ -7,11 +7,11 @@ import { isIP } from "node:net";
 import { join } from "node:path";
 import type { NodeClient } from "@sagong/client/agent";
 import { type ClusterPki, type KeyPair, openPki, renewCertificates } from "@sagong/client/pki";
-import { frontProxyOf } from "../../aggregation/front-proxy.js";
-import type { RequestHeaderSettings } from "../../authentication/authentication-options.js";
-import type { StartApiServerOptions } from "../api-server-options.js";
-import type { PartDependencies } from "./closers.js";
-import type { ServerNetwork } from "./server-network.js";
+import { frontProxyOf } from "../../aggregation/front-proxy.ts";
+import type { RequestHeaderSettings } from "../../authentication/authentication-options.ts";
+import type { StartApiServerOptions } from "../api-server-options.ts";
+import type { PartDependencies } from "./closers.ts";
+import type { ServerNetwork } from "./server-network.ts";
 
 export interface ServerCertificates {
   /** The cluster's current certificates. */

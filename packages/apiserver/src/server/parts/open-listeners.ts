@@ -2,16 +2,16 @@
 import { hostAndPort } from "@sagong/base";
 import { followRevocations, readSharedKeys } from "@sagong/client/pki";
 import type { EtcdClient } from "@sagong/kv/client";
-import { ComponentMetrics } from "../../object-service/component-metrics.js";
-import { ApiServer } from "../api-server.js";
-import type { StartApiServerOptions } from "../api-server-options.js";
-import type { KeySharing } from "../join-control-plane.js";
-import { serveObjectService } from "../serve-object-service.js";
-import type { ApiServerDependencies } from "../server-parts.js";
-import type { PartDependencies } from "./closers.js";
-import type { InProcessClients } from "./in-process-clients.js";
-import { type ServerCertificates, addTrustedCa } from "./open-certificates.js";
-import type { ServerNetwork } from "./server-network.js";
+import { ComponentMetrics } from "../../object-service/component-metrics.ts";
+import { ApiServer } from "../api-server.ts";
+import type { StartApiServerOptions } from "../api-server-options.ts";
+import type { KeySharing } from "../join-control-plane.ts";
+import { serveObjectService } from "../serve-object-service.ts";
+import type { ApiServerDependencies } from "../server-parts.ts";
+import type { PartDependencies } from "./closers.ts";
+import type { InProcessClients } from "./in-process-clients.ts";
+import { type ServerCertificates, addTrustedCa } from "./open-certificates.ts";
+import type { ServerNetwork } from "./server-network.ts";
 
 export interface ListenerDependencies
   extends PartDependencies, Omit<ApiServerDependencies, "isStoreReady" | "metrics"> {

@@ -11,21 +11,21 @@ import {
 } from "@sagong/api";
 import { NAMESPACE, serviceKind } from "@sagong/api/kinds";
 import type { NodeClient } from "@sagong/client/agent";
-import { createAdmission } from "../../admission/create-admission.js";
-import { readStaticManifests } from "../../admission/read-static-manifests.js";
-import { DEFAULT_AUTHORIZERS } from "../../authorizers/authorizer-settings.js";
-import { openAuthorizers } from "../../authorizers/open-authorizers.js";
-import { reloadAuthorizationFile } from "../../authorizers/reload-authorization-file.js";
-import { restorePastValues } from "../../history/past-secrets.js";
-import { Registry } from "../../registry/registry.js";
-import { objectKey } from "../../storage/key-path.js";
-import { findSilentMembers, findWriteRefusal } from "../../storage/store-problem.js";
-import { WebhookClient } from "../../webhook/webhook-client.js";
-import { AccessControl } from "../access-control.js";
-import type { StartApiServerOptions } from "../api-server-options.js";
-import { connectToService } from "../proxy/connect-to-service.js";
-import type { PartDependencies } from "./closers.js";
-import type { OpenedStorage } from "./open-storage.js";
+import { createAdmission } from "../../admission/create-admission.ts";
+import { readStaticManifests } from "../../admission/read-static-manifests.ts";
+import { DEFAULT_AUTHORIZERS } from "../../authorizers/authorizer-settings.ts";
+import { openAuthorizers } from "../../authorizers/open-authorizers.ts";
+import { reloadAuthorizationFile } from "../../authorizers/reload-authorization-file.ts";
+import { restorePastValues } from "../../history/past-secrets.ts";
+import { Registry } from "../../registry/registry.ts";
+import { objectKey } from "../../storage/key-path.ts";
+import { findSilentMembers, findWriteRefusal } from "../../storage/store-problem.ts";
+import { WebhookClient } from "../../webhook/webhook-client.ts";
+import { AccessControl } from "../access-control.ts";
+import type { StartApiServerOptions } from "../api-server-options.ts";
+import { connectToService } from "../proxy/connect-to-service.ts";
+import type { PartDependencies } from "./closers.ts";
+import type { OpenedStorage } from "./open-storage.ts";
 
 export interface RegistryDependencies extends PartDependencies, OpenedStorage {
   readonly ranges: ServiceRanges;

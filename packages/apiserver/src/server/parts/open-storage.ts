@@ -1,10 +1,10 @@
 /** Opens the storage of objects: the client of the store, encryption, history and compaction. */
-import { History, KEPT_MS } from "../../history/history.js";
-import { Compactor } from "../../storage/compactor.js";
-import { reloadEncryption } from "../../storage/encryption/reload-configuration.js";
-import type { StartApiServerOptions } from "../api-server-options.js";
-import { type ConnectedStorage, connectStorage } from "../connect-storage.js";
-import type { PartDependencies } from "./closers.js";
+import { History, KEPT_MS } from "../../history/history.ts";
+import { Compactor } from "../../storage/compactor.ts";
+import { reloadEncryption } from "../../storage/encryption/reload-configuration.ts";
+import type { StartApiServerOptions } from "../api-server-options.ts";
+import { type ConnectedStorage, connectStorage } from "../connect-storage.ts";
+import type { PartDependencies } from "./closers.ts";
 
 export interface OpenedStorage extends ConnectedStorage {
   readonly history: History;

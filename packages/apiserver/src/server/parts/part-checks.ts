@@ -6,12 +6,12 @@
  */
 import { isLogDraining } from "@sagong/base/real";
 import type { EtcdClient } from "@sagong/kv/client";
-import type { AggregatedApis } from "../../aggregation/aggregated-apis.js";
-import type { Registry } from "../../registry/registry.js";
-import { isMemberFullAlone } from "../../storage/store-problem.js";
-import type { AccessControl } from "../access-control.js";
-import type { BootstrapObjects, BootstrapStep } from "../bootstrap-objects.js";
-import type { HealthCheck } from "../health.js";
+import type { AggregatedApis } from "../../aggregation/aggregated-apis.ts";
+import type { Registry } from "../../registry/registry.ts";
+import { isMemberFullAlone } from "../../storage/store-problem.ts";
+import type { AccessControl } from "../access-control.ts";
+import type { BootstrapObjects, BootstrapStep } from "../bootstrap-objects.ts";
+import type { HealthCheck } from "../health.ts";
 
 export interface CheckedParts {
   readonly store: Pick<EtcdClient, "status">;

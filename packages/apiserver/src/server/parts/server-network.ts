@@ -1,6 +1,6 @@
 import { networkInterfaces } from "node:os";
 import { kubernetesServiceIp, parseServiceRanges, type ServiceRanges } from "@sagong/api";
-import type { StartApiServerOptions } from "../api-server-options.js";
+import type { StartApiServerOptions } from "../api-server-options.ts";
 
 export interface ServerNetwork {
   /** Ranges of service IPs and node ports. */

@@ -9,9 +9,9 @@ import { isApiError } from "@sagong/api";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { ENDPOINT_SLICE, SERVICE, SERVICE_LABEL } from "@sagong/api/kinds";
 import type { Random } from "@sagong/base";
-import { connectToTarget, type DialDependencies } from "./connect-to-target.js";
-import { proxyTarget } from "./proxy-target.js";
-import type { ServicePort } from "../../webhook/service-agent.js";
+import { connectToTarget, type DialDependencies } from "./connect-to-target.ts";
+import { proxyTarget } from "./proxy-target.ts";
+import type { ServicePort } from "../../webhook/service-agent.ts";
 
 export interface ServiceDialDependencies extends DialDependencies {
   readonly random: Random;

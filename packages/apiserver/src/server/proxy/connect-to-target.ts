@@ -11,15 +11,15 @@ import {
   PORT_FORWARD_HEADERS,
   SpdyConnection,
 } from "@sagong/client/streaming";
-import type { Registry } from "../../registry/registry.js";
-import { findAgentAddress } from "../pod-agent.js";
-import { readBody } from "../read-body.js";
+import type { Registry } from "../../registry/registry.ts";
+import { findAgentAddress } from "../pod-agent.ts";
+import { readBody } from "../read-body.ts";
 import {
   type NodeTarget,
   type PodTarget,
   type ProxyTarget,
   unreachableServiceError,
-} from "./proxy-target.js";
+} from "./proxy-target.ts";
 
 export interface TargetConnection {
   readonly connection: Duplex;

@@ -7,15 +7,15 @@ import type { User } from "@sagong/api";
 import { type Clock, errorText } from "@sagong/base";
 import { type UpgradeResponse, waitForResponse } from "@sagong/client/streaming";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
-import { isIdentityHeader, type RequestHeaderNames } from "../../authentication/request-headers.js";
-import { forwardBody } from "../forward-body.js";
-import { sendText } from "../http-exchange.js";
-import { pipeConnections } from "../pipe-connections.js";
-import { responseHeaders, requestHeaders } from "./proxied-headers.js";
-import { sendBody } from "./send-body.js";
-import type { RequestUrl } from "../request-info.js";
-import type { RemoteApi } from "../../aggregation/remote-api.js";
-import type { RemoteClient } from "../../aggregation/remote-client.js";
+import { isIdentityHeader, type RequestHeaderNames } from "../../authentication/request-headers.ts";
+import { forwardBody } from "../forward-body.ts";
+import { sendText } from "../http-exchange.ts";
+import { pipeConnections } from "../pipe-connections.ts";
+import { responseHeaders, requestHeaders } from "./proxied-headers.ts";
+import { sendBody } from "./send-body.ts";
+import type { RequestUrl } from "../request-info.ts";
+import type { RemoteApi } from "../../aggregation/remote-api.ts";
+import type { RemoteClient } from "../../aggregation/remote-client.ts";
 
 export interface ForwardedRequest {
   readonly request: HttpRequest;

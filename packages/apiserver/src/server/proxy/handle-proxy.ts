@@ -15,20 +15,20 @@ import { readStream } from "@sagong/base/real";
 import { BACKUPS_PATH } from "@sagong/client/agent";
 import { type UpgradeResponse, waitForResponse } from "@sagong/client/streaming";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
-import { forwardBody } from "../forward-body.js";
-import { pipeConnections } from "../pipe-connections.js";
-import type { ResourceCall } from "../resource-request.js";
-import { connectToTarget, type TargetConnection } from "./connect-to-target.js";
-import { responseHeaders, requestHeaders } from "./proxied-headers.js";
+import { forwardBody } from "../forward-body.ts";
+import { pipeConnections } from "../pipe-connections.ts";
+import type { ResourceCall } from "../resource-request.ts";
+import { connectToTarget, type TargetConnection } from "./connect-to-target.ts";
+import { responseHeaders, requestHeaders } from "./proxied-headers.ts";
 import {
   type NodeTarget,
   proxyTarget,
   type ProxyTarget,
   unreachableServiceError,
-} from "./proxy-target.js";
-import { rewriteHtml } from "./rewrite-html.js";
-import { type LinkContext, rewriteLink } from "./rewrite-links.js";
-import { sendBody } from "./send-body.js";
+} from "./proxy-target.ts";
+import { rewriteHtml } from "./rewrite-html.ts";
+import { type LinkContext, rewriteLink } from "./rewrite-links.ts";
+import { sendBody } from "./send-body.ts";
 
 type ProxyCall = ResourceCall<ServedDefinition>;
 

@@ -5,7 +5,7 @@
 import type { IncomingMessage } from "node:http";
 import { addToGroup } from "@sagong/base";
 import { CONNECTION_HEADERS, type HttpRequest } from "@sagong/rpc";
-import { protocolsWithoutToken } from "../../authentication/bearer-tokens.js";
+import { protocolsWithoutToken } from "../../authentication/bearer-tokens.ts";
 
 /** Credentials of the client for the API server. A pod could misuse them. */
 const OF_IDENTITY = /^(?:authorization$|impersonate-|x-remote-(?:user|uid|group|extra))/;

@@ -10,8 +10,8 @@ import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { ENDPOINT_SLICE, POD, SERVICE, SERVICE_LABEL } from "@sagong/api/kinds";
 import type { Random } from "@sagong/base";
 import type { AgentAddress } from "@sagong/client/agent";
-import type { Registry } from "../../registry/registry.js";
-import { findAgentAddress } from "../pod-agent.js";
+import type { Registry } from "../../registry/registry.ts";
+import { findAgentAddress } from "../pod-agent.ts";
 
 export type ProxyTarget = PodTarget | NodeTarget;
 

@@ -1,6 +1,6 @@
 /** Rewrites the links of an HTML page while it is being streamed. All other bytes remain unchanged. */
 import type { Readable } from "node:stream";
-import { isLinkAttribute, type LinkContext, rewriteLink } from "./rewrite-links.js";
+import { isLinkAttribute, type LinkContext, rewriteLink } from "./rewrite-links.ts";
 
 /**
  * Maximum amount of buffered data. The buffer holds an incomplete tag, and output that the client

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { rewriteLink } from "./rewrite-links.js";
+import { rewriteLink } from "./rewrite-links.ts";
 
 const PLACE = { prefix: "/api/x/proxy", clientHost: "localhost:8001", serverHost: "10.0.0.1:80" };
 

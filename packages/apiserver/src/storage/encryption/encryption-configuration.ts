@@ -3,7 +3,7 @@
  * providers per resource. The first provider is used for writing, all of them for reading.
  */
 import { parseKubernetesYaml } from "@sagong/api/codec";
-import { aesCbc, aesGcm, createSecretboxCipher, type ValueCipher } from "./value-cipher.js";
+import { aesCbc, aesGcm, createSecretboxCipher, type ValueCipher } from "./value-cipher.ts";
 
 /** An invalid configuration. The message names the field, but never contains a key's secret. */
 export class EncryptionConfigurationError extends Error {

@@ -2,9 +2,9 @@ import { createDecipheriv } from "node:crypto";
 import { servedKinds } from "@sagong/api";
 import { isReview } from "@sagong/api/kinds";
 import { describe, expect, it } from "vitest";
-import { ObjectCodec } from "../object-codec.js";
-import { Encryption } from "./encryption.js";
-import { parseEncryptionConfiguration } from "./encryption-configuration.js";
+import { ObjectCodec } from "../object-codec.ts";
+import { Encryption } from "./encryption.ts";
+import { parseEncryptionConfiguration } from "./encryption-configuration.ts";
 
 const KEY = "/secrets/default/password";
 const SECRET = {
@@ -41,7 +41,7 @@ describe("Encryption", () => {
   );
 
   it("decrypts NaCl's example secretbox", async () => {
-    const { createSecretboxCipher } = await import("./value-cipher.js");
+    const { createSecretboxCipher } = await import("./value-cipher.ts");
     const hex = (text: string): Buffer => Buffer.from(text, "hex");
     const cipher = await createSecretboxCipher(
       hex("1b27556473e985d462cd51197a9a46c76009549eac6474f206c4ee0844f68389"),

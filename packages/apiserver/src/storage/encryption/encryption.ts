@@ -7,9 +7,9 @@
 import { ApiError, type KubeObject } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import { errorText } from "@sagong/base";
-import { STORE_ROOT } from "../key-path.js";
-import type { EncryptionRule, Provider } from "./encryption-configuration.js";
-import { type StoredKind, storedKindOf } from "./stored-kinds.js";
+import { STORE_ROOT } from "../key-path.ts";
+import type { EncryptionRule, Provider } from "./encryption-configuration.ts";
+import { type StoredKind, storedKindOf } from "./stored-kinds.ts";
 
 /** Prefix of all values that Kubernetes encrypts. */
 const ENCRYPTED = Buffer.from("k8s:enc:");

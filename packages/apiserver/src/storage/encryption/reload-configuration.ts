@@ -1,13 +1,13 @@
 /** Reads the file of `--encryption-provider-config`, once or after every change. */
 import { readFile } from "node:fs/promises";
 import { type Clock, errorText, type Logger, type MetricsRegistry } from "@sagong/base";
-import { reloadFile } from "../../settings/reload-file.js";
-import { Encryption } from "./encryption.js";
+import { reloadFile } from "../../settings/reload-file.ts";
+import { Encryption } from "./encryption.ts";
 import {
   EncryptionConfigurationError,
   type EncryptionRule,
   parseEncryptionConfiguration,
-} from "./encryption-configuration.js";
+} from "./encryption-configuration.ts";
 
 export interface EncryptionSettings {
   /** The value of `--encryption-provider-config`. */

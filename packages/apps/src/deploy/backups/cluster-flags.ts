@@ -1,7 +1,7 @@
 import { dirname, join, relative } from "node:path";
 import { quoteIfNeeded } from "@sagong/base";
-import { chooseServerList, type Target, type TargetChoice } from "../servers/open-target.js";
-import { serverListPath } from "../servers/server-list.js";
+import { chooseServerList, type Target, type TargetChoice } from "../servers/open-target.ts";
+import { serverListPath } from "../servers/server-list.ts";
 
 /** The flags that lead commands such as `sagong exec` to the project's cluster, each after a space. */
 export function clusterFlags(choice: TargetChoice, { servers }: Target): string {

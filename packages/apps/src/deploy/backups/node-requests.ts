@@ -21,7 +21,7 @@ import {
 import { startDeadline } from "@sagong/client/objects";
 import { resourcePath } from "@sagong/client/rest";
 import { CommandError, type Session } from "@sagong/client/session";
-import type { AppState, AppVolume } from "./app-volumes.js";
+import type { AppState, AppVolume } from "./app-volumes.ts";
 
 /** A destroyed server counts as ready for a while, so each node is asked. */
 const PROBE_TIMEOUT_MS = 10_000;

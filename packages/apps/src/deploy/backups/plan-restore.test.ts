@@ -2,8 +2,8 @@ import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { localVolume } from "@sagong/api/types";
 import { expect, it } from "vitest";
-import { type AppState, chooseVolumes } from "./app-volumes.js";
-import { chooseSnapshot, placeVolumes, refuseOpenPorts, restoreWarnings } from "./plan-restore.js";
+import { type AppState, chooseVolumes } from "./app-volumes.ts";
+import { chooseSnapshot, placeVolumes, refuseOpenPorts, restoreWarnings } from "./plan-restore.ts";
 
 const meta = (name: string) => ({ name, uid: `uid-${name}`, resourceVersion: "1" });
 const node = (name: string, spec: Node["spec"] = {}): Stored<Node> => ({

@@ -12,7 +12,7 @@ import {
 } from "@sagong/api/types";
 import type { BackupSnapshot } from "@sagong/client/agent";
 import { CommandError } from "@sagong/client/session";
-import { type AppState, type AppVolume, type ClaimPlace, homeOf, isLive } from "./app-volumes.js";
+import { type AppState, type AppVolume, type ClaimPlace, homeOf, isLive } from "./app-volumes.ts";
 
 export interface PlacedVolume extends AppVolume {
   /** The node that gets the data. */

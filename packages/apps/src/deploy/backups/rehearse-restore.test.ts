@@ -4,10 +4,10 @@ import { BACKUP, BACKUP_RESTORE, JOIN_NETWORK, RESTORE_ONLY } from "@sagong/api/
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.js";
-import { chooseVolumes } from "./app-volumes.js";
-import { chooseSnapshot } from "./plan-restore.js";
-import { rehearseRestore } from "./rehearse-restore.js";
+import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.ts";
+import { chooseVolumes } from "./app-volumes.ts";
+import { chooseSnapshot } from "./plan-restore.ts";
+import { rehearseRestore } from "./rehearse-restore.ts";
 
 const SNAPSHOT = { id: "4bba301e", atMs: 0, node: "a", claimUid: "", hasDump: true, folder: "" };
 const DIGEST = `sha256:${"0".repeat(64)}`;

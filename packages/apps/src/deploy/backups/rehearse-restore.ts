@@ -32,10 +32,10 @@ import type { Container, Namespace } from "@sagong/api/gen/core-v1";
 import { configNames, localVolume } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import { CommandError, type Session, withSignal } from "@sagong/client/session";
-import { askNode, proxyPath } from "./node-requests.js";
-import type { VolumeRestore } from "./plan-restore.js";
-import { type RehearsalPod, rehearsalPod } from "./rehearsal-pod.js";
-import { downloadBackup, poll, type RestoreRun, waitForPod } from "./restore-volumes.js";
+import { askNode, proxyPath } from "./node-requests.ts";
+import type { VolumeRestore } from "./plan-restore.ts";
+import { type RehearsalPod, rehearsalPod } from "./rehearsal-pod.ts";
+import { downloadBackup, poll, type RestoreRun, waitForPod } from "./restore-volumes.ts";
 
 export interface RehearsedVolume extends VolumeRestore {
   /** The folder with the restored data, on the node `target`. */

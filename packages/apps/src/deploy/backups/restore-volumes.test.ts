@@ -9,10 +9,10 @@ import { BACKUP } from "@sagong/api/extensions";
 import { localVolume, nodeOfVolume } from "@sagong/api/types";
 import type { Session } from "@sagong/client/session";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.js";
-import { type AppState, chooseVolumes } from "./app-volumes.js";
-import { chooseSnapshot, placeVolumes } from "./plan-restore.js";
-import { swapVolumes } from "./restore-volumes.js";
+import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.ts";
+import { type AppState, chooseVolumes } from "./app-volumes.ts";
+import { chooseSnapshot, placeVolumes } from "./plan-restore.ts";
+import { swapVolumes } from "./restore-volumes.ts";
 
 const WAIT = { interval: 5, timeout: 20_000 };
 const SNAPSHOT = { id: "4bba301e", atMs: 0, node: "b", claimUid: "", hasDump: false, folder: "" };

@@ -21,9 +21,9 @@ import type { PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import { localVolume, SELECTED_NODE } from "@sagong/api/types";
 import { errorText, sleep } from "@sagong/base";
 import { CommandError, type Session } from "@sagong/client/session";
-import { type AppState, type ClaimPlace, isLive } from "./app-volumes.js";
-import { askNode, repositoryOf } from "./node-requests.js";
-import { podsUsing, type VolumeRestore } from "./plan-restore.js";
+import { type AppState, type ClaimPlace, isLive } from "./app-volumes.ts";
+import { askNode, repositoryOf } from "./node-requests.ts";
+import { podsUsing, type VolumeRestore } from "./plan-restore.ts";
 
 export interface RestoreRun<T extends ClaimPlace = VolumeRestore> {
   readonly app: AppState;

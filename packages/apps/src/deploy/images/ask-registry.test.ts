@@ -8,7 +8,7 @@ import { realClock } from "@sagong/base/real";
 import { digestOf } from "@sagong/node/images";
 import type { CommandContext } from "@sagong/orchestrator/parts";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { askRegistry } from "./ask-registry.js";
+import { askRegistry } from "./ask-registry.ts";
 
 const LOGIN = btoa("ann:hunter");
 const manifests = ["amd64", "arm64"].map((architecture) => ({

@@ -15,7 +15,7 @@ import {
   RegistryClient,
 } from "@sagong/node/images";
 import type { CommandContext } from "@sagong/orchestrator/parts";
-import { readVolumes } from "./read-volumes.js";
+import { readVolumes } from "./read-volumes.ts";
 
 export interface RegistryImage {
   /** For a private image, the digest of the manifest for the platform. */

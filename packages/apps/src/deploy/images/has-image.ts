@@ -1,8 +1,8 @@
 /** Asks the nodes whether they still have an image that was sent to them. */
 import { ImageError, ImageStore } from "@sagong/node/images";
-import { ImageCalls } from "./image-calls.js";
-import { planReceivers } from "./plan-receivers.js";
-import { type ImageSession, listNodes } from "./send-images.js";
+import { ImageCalls } from "./image-calls.ts";
+import { planReceivers } from "./plan-receivers.ts";
+import { type ImageSession, listNodes } from "./send-images.ts";
 
 const ASKED_MAX = 3;
 

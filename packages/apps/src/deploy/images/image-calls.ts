@@ -17,8 +17,8 @@ import type { ObjectSession } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
 import { CommandError } from "@sagong/client/session";
 import { ImageError, type ImageStore } from "@sagong/node/images";
-import type { OutgoingImage } from "./outgoing-image.js";
-import { USE_A_REGISTRY } from "./plan-receivers.js";
+import type { OutgoingImage } from "./outgoing-image.ts";
+import { USE_A_REGISTRY } from "./plan-receivers.ts";
 
 export interface ImageCallsDependencies extends Pick<ObjectSession, "calls" | "clock"> {
   readonly store: ImageStore;

@@ -1,7 +1,7 @@
 import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { planForPlatform, planReceivers } from "./plan-receivers.js";
+import { planForPlatform, planReceivers } from "./plan-receivers.ts";
 
 function node(
   name: string,

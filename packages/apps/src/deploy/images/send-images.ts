@@ -6,10 +6,10 @@ import { randomSeed } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
 import { CommandError, type Session } from "@sagong/client/session";
 import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
-import { forbiddenError, ImageCalls } from "./image-calls.js";
-import { readOutgoingImage } from "./outgoing-image.js";
-import { planForPlatform, planReceivers } from "./plan-receivers.js";
-import { COPIES_MIN, spreadImage, type SpreadOutcome } from "./spread-image.js";
+import { forbiddenError, ImageCalls } from "./image-calls.ts";
+import { readOutgoingImage } from "./outgoing-image.ts";
+import { planForPlatform, planReceivers } from "./plan-receivers.ts";
+import { COPIES_MIN, spreadImage, type SpreadOutcome } from "./spread-image.ts";
 
 export type ImageSession = Pick<Session, "calls" | "clock" | "namespace" | "signal">;
 

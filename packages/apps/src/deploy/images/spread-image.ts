@@ -5,7 +5,7 @@
 import type { MissingBlob } from "@sagong/api/extensions";
 import type { Clock, Random, Timer } from "@sagong/base";
 import { ImageError, retry } from "@sagong/node/images";
-import type { ImageCalls } from "./image-calls.js";
+import type { ImageCalls } from "./image-calls.ts";
 
 export interface SpreadDependencies {
   readonly clock: Clock;

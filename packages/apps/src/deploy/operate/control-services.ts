@@ -7,16 +7,16 @@ import type { KubeObject } from "@sagong/api";
 import { escapeLine } from "@sagong/base";
 import { keyIn } from "@sagong/client/objects";
 import { CommandError, type Session, withSignal } from "@sagong/client/session";
-import { RESTARTED_AT } from "../../dev/development-object.js";
-import { waitForPods } from "../../dev/verbs/project-pods.js";
-import { isScheduled } from "../../dev/verbs/service-order.js";
-import { isRunning } from "../../project/project-apps.js";
-import { DeployLease } from "../release/deploy-lease.js";
-import { secretValues } from "../release/describe-changes.js";
-import { explainFailure, RolloutError } from "../release/explain-failure.js";
-import { type ReleaseContext, runStage, type StageContext } from "../release/run-stage.js";
-import { type ControlRequest, type ControlStep, planControl } from "./plan-control.js";
-import { readReleasedProject, type ReleasedService, replicasOf } from "./released-services.js";
+import { RESTARTED_AT } from "../../dev/development-object.ts";
+import { waitForPods } from "../../dev/verbs/project-pods.ts";
+import { isScheduled } from "../../dev/verbs/service-order.ts";
+import { isRunning } from "../../project/project-apps.ts";
+import { DeployLease } from "../release/deploy-lease.ts";
+import { secretValues } from "../release/describe-changes.ts";
+import { explainFailure, RolloutError } from "../release/explain-failure.ts";
+import { type ReleaseContext, runStage, type StageContext } from "../release/run-stage.ts";
+import { type ControlRequest, type ControlStep, planControl } from "./plan-control.ts";
+import { readReleasedProject, type ReleasedService, replicasOf } from "./released-services.ts";
 
 /** Resolves when the services are ready, or have stopped. A failure takes nothing back. */
 export async function controlServices(

@@ -4,11 +4,11 @@ import type { CronJob } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
 import { isReady } from "@sagong/api/types";
-import { listContainers, type ListedContainer } from "../../dev/verbs/list-containers.js";
-import { chooseApps } from "../../dev/verbs/project-pods.js";
-import { isScheduled, runsOnce } from "../../dev/verbs/service-order.js";
-import { podTemplateOf } from "../../project/object-kinds.js";
-import type { ReleasedProject, ReleasedService } from "./released-services.js";
+import { listContainers, type ListedContainer } from "../../dev/verbs/list-containers.ts";
+import { chooseApps } from "../../dev/verbs/project-pods.ts";
+import { isScheduled, runsOnce } from "../../dev/verbs/service-order.ts";
+import { podTemplateOf } from "../../project/object-kinds.ts";
+import type { ReleasedProject, ReleasedService } from "./released-services.ts";
 
 /** Restarts of this age are no longer shown. */
 const RECENT_MS = 3_600_000;

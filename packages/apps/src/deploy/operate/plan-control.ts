@@ -1,8 +1,8 @@
 /** Decides what `restart`, `stop`, `start` and `scale` do with released services. Pure. */
 import { CommandError } from "@sagong/client/session";
-import { chooseApps } from "../../dev/verbs/project-pods.js";
-import { isScheduled, withDependencies } from "../../dev/verbs/service-order.js";
-import { isJob, ownsVolume, type ReleasedService } from "./released-services.js";
+import { chooseApps } from "../../dev/verbs/project-pods.ts";
+import { isScheduled, withDependencies } from "../../dev/verbs/service-order.ts";
+import { isJob, ownsVolume, type ReleasedService } from "./released-services.ts";
 
 export type ControlRequest =
   /** No services means all. */

@@ -5,14 +5,14 @@ import type { CronJob } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { keyOfTarget } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
-import type { RunningProject } from "../../dev/verbs/project-pods.js";
-import { isScheduled, runsOnce } from "../../dev/verbs/service-order.js";
-import { objectId, objectName, podTemplateOf } from "../../project/object-kinds.js";
-import { targetOf } from "../../project/plan-project.js";
-import { type App, appOf } from "../../project/project-apps.js";
-import { currentRelease, isUnfinished, type Release } from "../release/release.js";
-import { listReleases } from "../release/release-store.js";
-import { type RenderedObject, renderRelease } from "../release/render-release.js";
+import type { RunningProject } from "../../dev/verbs/project-pods.ts";
+import { isScheduled, runsOnce } from "../../dev/verbs/service-order.ts";
+import { objectId, objectName, podTemplateOf } from "../../project/object-kinds.ts";
+import { targetOf } from "../../project/plan-project.ts";
+import { type App, appOf } from "../../project/project-apps.ts";
+import { currentRelease, isUnfinished, type Release } from "../release/release.ts";
+import { listReleases } from "../release/release-store.ts";
+import { type RenderedObject, renderRelease } from "../release/render-release.ts";
 
 export interface ReleasedProject extends RunningProject<ReleasedService> {
   readonly release: Release;

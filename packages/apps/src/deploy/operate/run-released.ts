@@ -11,11 +11,11 @@ import {
 } from "@sagong/api/extensions";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { CommandError, type Session, withSignal } from "@sagong/client/session";
-import { chooseApps, listPods } from "../../dev/verbs/project-pods.js";
-import { type OneOffRun, runOneOff } from "../../dev/verbs/run-one-off.js";
-import { podTemplateOf } from "../../project/object-kinds.js";
-import { ONE_OFF_LABEL } from "../../project/project-apps.js";
-import { ownsVolume, readReleasedProject, type ReleasedProject } from "./released-services.js";
+import { chooseApps, listPods } from "../../dev/verbs/project-pods.ts";
+import { type OneOffRun, runOneOff } from "../../dev/verbs/run-one-off.ts";
+import { podTemplateOf } from "../../project/object-kinds.ts";
+import { ONE_OFF_LABEL } from "../../project/project-apps.ts";
+import { ownsVolume, readReleasedProject, type ReleasedProject } from "./released-services.ts";
 
 /** Annotations that would give the pod the traffic, the backups or the priority of its service. */
 const LEFT_OUT: readonly string[] = [

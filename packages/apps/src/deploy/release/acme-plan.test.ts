@@ -1,9 +1,9 @@
 import { ApiError, CONFIG_MAPS, ifFound, type KubeObject, NAMESPACES } from "@sagong/api";
 import { ACME_SETTINGS, TLS_ACME } from "@sagong/api/extensions";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
-import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.js";
-import type { AcmeChoice } from "../acme-settings.js";
-import { planAcme } from "./acme-plan.js";
+import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.ts";
+import type { AcmeChoice } from "../acme-settings.ts";
+import { planAcme } from "./acme-plan.ts";
 
 // This cluster has no ACME controller, so no authority is contacted.
 let cluster: ReleaseCluster;

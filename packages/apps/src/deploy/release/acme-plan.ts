@@ -2,8 +2,8 @@
 import { CONFIG_MAPS, ifFound, isApiError, type KubeObject } from "@sagong/api";
 import { ACME_ENABLE_COMMAND, ACME_SETTINGS } from "@sagong/api/extensions";
 import type { Session } from "@sagong/client/session";
-import { type AcmeChoice, applyAcmeSettings, settingsObject } from "../acme-settings.js";
-import { acmeRequestsOf } from "./report-addresses.js";
+import { type AcmeChoice, applyAcmeSettings, settingsObject } from "../acme-settings.ts";
+import { acmeRequestsOf } from "./report-addresses.ts";
 
 export interface AcmePlan {
   /** Lines for the plan. The user must agree to them before `apply`. */

@@ -2,9 +2,9 @@
 import { ifFound, type KubeObject, PERSISTENT_VOLUME_CLAIMS, SECRETS } from "@sagong/api";
 import { BACKUP, backupEntriesOf } from "@sagong/api/extensions";
 import { CommandError, type Session } from "@sagong/client/session";
-import { listPlannedClaims } from "./restore-first.js";
-import { homeOf, isLive } from "../backups/app-volumes.js";
-import { askNode, readAppState } from "../backups/node-requests.js";
+import { listPlannedClaims } from "./restore-first.ts";
+import { homeOf, isLive } from "../backups/app-volumes.ts";
+import { askNode, readAppState } from "../backups/node-requests.ts";
 
 /** `earlier` has the objects of the kept releases. Rejects with `CommandError` if the repository of a volume would not accept the password. */
 export async function addBackupKeys(

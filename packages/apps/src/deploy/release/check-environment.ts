@@ -2,11 +2,11 @@
 import { isApiError, type KubeObject } from "@sagong/api";
 import { CommandError, type Session } from "@sagong/client/session";
 import { ImportError } from "@sagong/compose";
-import { type DeployedProjectFlags, loadDeployedProject, namespaceOf } from "./deployed-project.js";
-import { currentRelease, type Release } from "./release.js";
-import { normalizeObjects } from "./release-content.js";
-import { listReleases } from "./release-store.js";
-import { findConflicts, findSharedSecrets } from "./compare-environments.js";
+import { type DeployedProjectFlags, loadDeployedProject, namespaceOf } from "./deployed-project.ts";
+import { currentRelease, type Release } from "./release.ts";
+import { normalizeObjects } from "./release-content.ts";
+import { listReleases } from "./release-store.ts";
+import { findConflicts, findSharedSecrets } from "./compare-environments.ts";
 
 /** Rejects with `CommandError` after a conflict. Resolves with the warnings for the plan. */
 export async function checkEnvironment(

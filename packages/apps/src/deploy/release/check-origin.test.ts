@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Io } from "@sagong/base/terminal";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
-import { findAuthor } from "../../project/find-author.js";
-import type { DevProject } from "../../project/load-project.js";
-import { checkFirstTarget, checkOrigin, findOrigin } from "./check-origin.js";
-import type { Release } from "./release.js";
+import { findAuthor } from "../../project/find-author.ts";
+import type { DevProject } from "../../project/load-project.ts";
+import { checkFirstTarget, checkOrigin, findOrigin } from "./check-origin.ts";
+import type { Release } from "./release.ts";
 
 const root = mkdtempSync(join(tmpdir(), "sagong-origin-"));
 afterAll(() => rmSync(root, { recursive: true }));

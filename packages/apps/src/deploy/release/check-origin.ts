@@ -7,10 +7,10 @@ import { join } from "node:path";
 import type { Io } from "@sagong/base/terminal";
 import { kubeconfigPaths } from "@sagong/client/rest";
 import { CommandError, type Session } from "@sagong/client/session";
-import { askGit } from "../../project/find-author.js";
-import type { DevProject } from "../../project/load-project.js";
-import type { DeployedProjectFlags } from "./deployed-project.js";
-import type { ProjectOrigin, Release } from "./release.js";
+import { askGit } from "../../project/find-author.ts";
+import type { DevProject } from "../../project/load-project.ts";
+import type { DeployedProjectFlags } from "./deployed-project.ts";
+import type { ProjectOrigin, Release } from "./release.ts";
 
 const MARKS_MAX = 8;
 

@@ -1,8 +1,8 @@
 import { CLUSTER_ROLES, NAMESPACES, SECRETS } from "@sagong/api";
 import { NOTIFIED, NOTIFY_ROLE, NOTIFY_SECRET } from "@sagong/api/extensions";
 import { expect, it, onTestFinished } from "vitest";
-import { openReleaseCluster } from "../../testing/release-cluster.js";
-import { testWebhook, webhookWarnings } from "./check-webhook.js";
+import { openReleaseCluster } from "../../testing/release-cluster.ts";
+import { testWebhook, webhookWarnings } from "./check-webhook.ts";
 
 it("reports old servers, a missing webhook and failed deliveries", async () => {
   const cluster = await openReleaseCluster();

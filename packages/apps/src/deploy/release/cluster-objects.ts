@@ -5,18 +5,18 @@ import { changedFields } from "@sagong/api/patch";
 import { errorText, escapeLine } from "@sagong/base";
 import type { ManifestTarget } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
-import { type PlanWriter, writeObject } from "../../project/apply-plan.js";
+import { type PlanWriter, writeObject } from "../../project/apply-plan.ts";
 import {
   holdsData,
   isFoundation,
   isMigration,
   isReplaceable,
   objectName,
-} from "../../project/object-kinds.js";
-import { isServed, planProject, targetOf } from "../../project/plan-project.js";
-import { OWN_LABEL } from "../../project/project-apps.js";
-import type { PlannedObject, ReleaseMode } from "./plan-stages.js";
-import type { RenderedObject } from "./render-release.js";
+} from "../../project/object-kinds.ts";
+import { isServed, planProject, targetOf } from "../../project/plan-project.ts";
+import { OWN_LABEL } from "../../project/project-apps.ts";
+import type { PlannedObject, ReleaseMode } from "./plan-stages.ts";
+import type { RenderedObject } from "./render-release.ts";
 
 export const RELEASE_WRITER: PlanWriter = {
   fieldManager: RELEASE_MANAGER,

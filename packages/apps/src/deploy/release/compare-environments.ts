@@ -3,7 +3,7 @@ import type { KubeObject } from "@sagong/api";
 import { BACKUP, BACKUP_CREDENTIALS } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
-import { podTemplateOf } from "../../project/object-kinds.js";
+import { podTemplateOf } from "../../project/object-kinds.ts";
 
 type Objects = readonly KubeObject[];
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { completeAdvice } from "./complete-advice.js";
-import { namespaceOf } from "./deployed-project.js";
+import { completeAdvice } from "./complete-advice.ts";
+import { namespaceOf } from "./deployed-project.ts";
 
 it.each([
   ["see sagong why pvc/data", {}, "see sagong deploy why pvc/data"],

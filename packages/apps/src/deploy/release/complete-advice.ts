@@ -3,9 +3,9 @@
  * `sagong backup list`. Without the user's own flags, that would reach another project or no cluster.
  */
 import { quoteIfNeeded } from "@sagong/base";
-import { projectFolder } from "../../project/load-project.js";
-import { serversKubeconfig } from "../backups/cluster-flags.js";
-import { type DeployedProjectFlags, selectProject } from "./deployed-project.js";
+import { projectFolder } from "../../project/load-project.ts";
+import { serversKubeconfig } from "../backups/cluster-flags.ts";
+import { type DeployedProjectFlags, selectProject } from "./deployed-project.ts";
 
 const VERBS = "ps|logs|exec|run|restart|stop|start|scale|why|status|tunnel";
 /** `sagong deploy why` has no `--at`, so that question stays a command for the cluster. */

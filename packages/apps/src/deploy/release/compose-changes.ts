@@ -4,12 +4,12 @@ import { BACKUP, isNotifySecret } from "@sagong/api/extensions";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { FieldChange } from "@sagong/api/patch";
 import { isRecord } from "@sagong/base";
-import { objectId, podTemplateOf } from "../../project/object-kinds.js";
-import type { Change } from "./describe-changes.js";
-import { domainsOf } from "./plan-warnings.js";
-import { isCompose, type ReleaseContent } from "./release.js";
-import { usedConfigIds } from "./release-content.js";
-import { titleOf } from "./render-release.js";
+import { objectId, podTemplateOf } from "../../project/object-kinds.ts";
+import type { Change } from "./describe-changes.ts";
+import { domainsOf } from "./plan-warnings.ts";
+import { isCompose, type ReleaseContent } from "./release.ts";
+import { usedConfigIds } from "./release-content.ts";
+import { titleOf } from "./render-release.ts";
 
 /** Attributes that become several fields, or values of another form. The plan only names them. */
 const NAMED_ATTRIBUTES: readonly (readonly [RegExp, string])[] = [

@@ -10,11 +10,11 @@ import { CommandError } from "@sagong/client/session";
 import { digestOf } from "@sagong/node/images";
 import { commandContext } from "@sagong/orchestrator/parts";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.js";
-import { deploy } from "./deploy-project.js";
-import { loadDeployedProject } from "./deployed-project.js";
-import { explainFailure, RolloutError } from "./explain-failure.js";
-import { claimMountsOf } from "./plan-warnings.js";
+import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.ts";
+import { deploy } from "./deploy-project.ts";
+import { loadDeployedProject } from "./deployed-project.ts";
+import { explainFailure, RolloutError } from "./explain-failure.ts";
+import { claimMountsOf } from "./plan-warnings.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-plans-"));
 const DIGEST = `@sha256:${"a".repeat(64)}`;

@@ -7,40 +7,40 @@ import { EXIT_FAILURE, EXIT_INTERRUPTED, EXIT_OK } from "@sagong/base/terminal";
 import { CommandError, type Session, withSignal } from "@sagong/client/session";
 import { defaultStoreFolder } from "@sagong/node/images";
 import type { CommandContext } from "@sagong/orchestrator/parts";
-import { isolateProject, podRangesOf, SERVER_POD_RANGES } from "../../project/isolate-project.js";
-import type { DevProject } from "../../project/load-project.js";
-import { TIMEOUT_MS } from "../../project/project-apps.js";
-import { acmeChoiceOf, type AcmeFlags, checkAcmeChoice } from "../acme-settings.js";
-import { hasImage } from "../images/has-image.js";
-import { keepImages } from "../images/keep-images.js";
-import { planReceivers } from "../images/plan-receivers.js";
-import { listNodes } from "../images/send-images.js";
-import { checkTarget, type Target } from "../servers/open-target.js";
-import { describeFirstRestores, planFirstRestores, restoreFirst } from "./restore-first.js";
-import { planAcme } from "./acme-plan.js";
-import { checkEnvironment } from "./check-environment.js";
-import { checkFirstTarget, checkOrigin, findOrigin } from "./check-origin.js";
-import { checkUnsetVariables } from "./check-unset-variables.js";
-import { webhookWarnings } from "./check-webhook.js";
+import { isolateProject, podRangesOf, SERVER_POD_RANGES } from "../../project/isolate-project.ts";
+import type { DevProject } from "../../project/load-project.ts";
+import { TIMEOUT_MS } from "../../project/project-apps.ts";
+import { acmeChoiceOf, type AcmeFlags, checkAcmeChoice } from "../acme-settings.ts";
+import { hasImage } from "../images/has-image.ts";
+import { keepImages } from "../images/keep-images.ts";
+import { planReceivers } from "../images/plan-receivers.ts";
+import { listNodes } from "../images/send-images.ts";
+import { checkTarget, type Target } from "../servers/open-target.ts";
+import { describeFirstRestores, planFirstRestores, restoreFirst } from "./restore-first.ts";
+import { planAcme } from "./acme-plan.ts";
+import { checkEnvironment } from "./check-environment.ts";
+import { checkFirstTarget, checkOrigin, findOrigin } from "./check-origin.ts";
+import { checkUnsetVariables } from "./check-unset-variables.ts";
+import { webhookWarnings } from "./check-webhook.ts";
 import {
   loadDeployedProject,
   namespaceOf,
   type ReleaseFlags,
   selectProject,
   withTarget,
-} from "./deployed-project.js";
-import { findAuthor } from "../../project/find-author.js";
-import { checkFrozen, keepsVolumes, planVolumes } from "./keep-volumes.js";
-import { confirm, offerRelease, type ReleaseOffer } from "./offer-release.js";
-import { claimMountsOf } from "./plan-warnings.js";
-import { currentRelease, nextNumber, type Release, type ReleaseContent } from "./release.js";
-import { configVersions, normalizeObjects, withInstalledHooks } from "./release-content.js";
-import { listReleases } from "./release-store.js";
-import { renderChart } from "./render-chart.js";
-import { reportAddresses } from "./report-addresses.js";
-import { type BuiltImages, type ResolvedImages, resolveImages } from "./resolve-images.js";
-import { withBuiltImages } from "./with-built-images.js";
-import { withSentImages } from "./with-sent-images.js";
+} from "./deployed-project.ts";
+import { findAuthor } from "../../project/find-author.ts";
+import { checkFrozen, keepsVolumes, planVolumes } from "./keep-volumes.ts";
+import { confirm, offerRelease, type ReleaseOffer } from "./offer-release.ts";
+import { claimMountsOf } from "./plan-warnings.ts";
+import { currentRelease, nextNumber, type Release, type ReleaseContent } from "./release.ts";
+import { configVersions, normalizeObjects, withInstalledHooks } from "./release-content.ts";
+import { listReleases } from "./release-store.ts";
+import { renderChart } from "./render-chart.ts";
+import { reportAddresses } from "./report-addresses.ts";
+import { type BuiltImages, type ResolvedImages, resolveImages } from "./resolve-images.ts";
+import { withBuiltImages } from "./with-built-images.ts";
+import { withSentImages } from "./with-sent-images.ts";
 
 export interface DeployFlags extends ReleaseFlags, AcmeFlags {
   readonly pull?: boolean;

@@ -4,15 +4,15 @@ import { errorText } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { CommandError } from "@sagong/client/session";
 import { dnsLabel, type ProductionSettings } from "@sagong/compose";
-import { defaultDataDir } from "../../project/find-app.js";
+import { defaultDataDir } from "../../project/find-app.ts";
 import {
   type DevProject,
   identifyComposeProject,
   loadProject,
   projectFolder,
   type ProjectSelection,
-} from "../../project/load-project.js";
-import { openTarget, type Target, type TargetChoice } from "../servers/open-target.js";
+} from "../../project/load-project.ts";
+import { openTarget, type Target, type TargetChoice } from "../servers/open-target.ts";
 
 export interface DeployedProjectFlags {
   readonly file?: readonly string[];

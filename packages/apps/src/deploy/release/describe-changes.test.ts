@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { testObject } from "../../testing/released-app.js";
-import { describeChanges, NO_CONTENT } from "./describe-changes.js";
-import type { ReleaseContent } from "./release.js";
+import { testObject } from "../../testing/released-app.ts";
+import { describeChanges, NO_CONTENT } from "./describe-changes.ts";
+import type { ReleaseContent } from "./release.ts";
 
 function composeRelease(fields: object, data: object): ReleaseContent {
   const spec = { template: { spec: { containers: [{ name: "api", image: "api", ...fields }] } } };

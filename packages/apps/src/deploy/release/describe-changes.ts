@@ -12,11 +12,11 @@ import {
   objectId,
   podTemplateOf,
   templateClaimNames,
-} from "../../project/object-kinds.js";
-import { composeFieldChange } from "./compose-changes.js";
-import { isCompose, type ReleaseContent } from "./release.js";
-import { usedConfigIds } from "./release-content.js";
-import { titleOf } from "./render-release.js";
+} from "../../project/object-kinds.ts";
+import { composeFieldChange } from "./compose-changes.ts";
+import { isCompose, type ReleaseContent } from "./release.ts";
+import { usedConfigIds } from "./release-content.ts";
+import { titleOf } from "./render-release.ts";
 
 export interface Change {
   readonly sign: "+" | "~" | "-";

@@ -7,11 +7,11 @@ import { RELEASED_BY } from "@sagong/api/extensions";
 import { delay } from "@sagong/base";
 import { countCrashes, keyOfTarget, readinessOf } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
-import { isMigration, objectId, objectName } from "../../project/object-kinds.js";
-import { targetOf } from "../../project/plan-project.js";
-import { isRunning } from "../../project/project-apps.js";
-import type { Release } from "./release.js";
-import { readWorkload, type StageContext } from "./run-stage.js";
+import { isMigration, objectId, objectName } from "../../project/object-kinds.ts";
+import { targetOf } from "../../project/plan-project.ts";
+import { isRunning } from "../../project/project-apps.ts";
+import type { Release } from "./release.ts";
+import { readWorkload, type StageContext } from "./run-stage.ts";
 
 const POLL_MS = 250;
 

@@ -8,11 +8,11 @@ import { CommandError, errorLine, type Session } from "@sagong/client/session";
 import { Inquiry } from "@sagong/insight/inquiry";
 import { explanationText } from "@sagong/insight/text";
 import { withoutHelp } from "@sagong/insight/why";
-import { useComposeFieldNames } from "../../project/compose-fields.js";
-import { objectName, podTemplateOf } from "../../project/object-kinds.js";
-import { targetOf } from "../../project/plan-project.js";
-import { withSchedulerSettings } from "../../project/scheduler-settings.js";
-import type { RenderedObject } from "./render-release.js";
+import { useComposeFieldNames } from "../../project/compose-fields.ts";
+import { objectName, podTemplateOf } from "../../project/object-kinds.ts";
+import { targetOf } from "../../project/plan-project.ts";
+import { withSchedulerSettings } from "../../project/scheduler-settings.ts";
+import type { RenderedObject } from "./render-release.ts";
 
 /** Limits of the stored explanation. */
 const LINES_MAX = 40;

@@ -4,11 +4,11 @@ import { isNotifySecret, RELEASED_BY } from "@sagong/api/extensions";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { ManifestTarget } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
-import { holdsData, isMigration } from "../../project/object-kinds.js";
-import { isServed, targetOf } from "../../project/plan-project.js";
-import { currentRelease, keptReleases } from "./release.js";
-import type { StoredRelease } from "./release-store.js";
-import { renderRelease } from "./render-release.js";
+import { holdsData, isMigration } from "../../project/object-kinds.ts";
+import { isServed, targetOf } from "../../project/plan-project.ts";
+import { currentRelease, keptReleases } from "./release.ts";
+import type { StoredRelease } from "./release-store.ts";
+import { renderRelease } from "./render-release.ts";
 
 export interface Leftovers {
   readonly unneeded: readonly ManifestTarget[];

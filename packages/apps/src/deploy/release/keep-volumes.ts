@@ -11,9 +11,9 @@ import type { KubeObject } from "@sagong/api";
 import type { Volume } from "@sagong/api/gen/core-v1";
 import { CommandError } from "@sagong/client/session";
 import type { Workload } from "@sagong/compose";
-import { podTemplateOf } from "../../project/object-kinds.js";
-import type { Release, ReleaseContent } from "./release.js";
-import { renderRelease, templateDigestOf } from "./render-release.js";
+import { podTemplateOf } from "../../project/object-kinds.ts";
+import type { Release, ReleaseContent } from "./release.ts";
+import { renderRelease, templateDigestOf } from "./render-release.ts";
 
 export interface VolumePlan {
   /** The paths that get a claim, by workload. */

@@ -5,15 +5,15 @@ import { escapeLine } from "@sagong/base";
 import { askYesOrNo, canAsk, type Style, styleOf } from "@sagong/base/terminal";
 import { CommandError, type Session, withSignal } from "@sagong/client/session";
 import type { Remark } from "@sagong/compose";
-import { ensureNamespace } from "../../project/ensure-namespace.js";
-import { addBackupKeys } from "./add-backup-keys.js";
-import { DeployLease } from "./deploy-lease.js";
-import { planRelease, type ReleasePlan, type ReleaseWish } from "./plan-release.js";
-import type { Release } from "./release.js";
-import { listReleases, type StoredRelease } from "./release-store.js";
-import { runRelease } from "./run-release.js";
-import type { ReleaseContext } from "./run-stage.js";
-import { takeBack } from "./take-back.js";
+import { ensureNamespace } from "../../project/ensure-namespace.ts";
+import { addBackupKeys } from "./add-backup-keys.ts";
+import { DeployLease } from "./deploy-lease.ts";
+import { planRelease, type ReleasePlan, type ReleaseWish } from "./plan-release.ts";
+import type { Release } from "./release.ts";
+import { listReleases, type StoredRelease } from "./release-store.ts";
+import { runRelease } from "./run-release.ts";
+import type { ReleaseContext } from "./run-stage.ts";
+import { takeBack } from "./take-back.ts";
 
 export interface ReleaseOffer extends ReleaseWish {
   /** Lines below the plan. */

@@ -7,10 +7,10 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Clock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterAll, assert, beforeAll, describe, expect, it, vi } from "vitest";
-import { deploy } from "../../dev/apply-app.js";
-import { ensureNamespace } from "../../project/ensure-namespace.js";
-import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.js";
-import { releaseObjects, type TestOffer, type TestWish } from "../../testing/release-objects.js";
+import { deploy } from "../../dev/apply-app.ts";
+import { ensureNamespace } from "../../project/ensure-namespace.ts";
+import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.ts";
+import { releaseObjects, type TestOffer, type TestWish } from "../../testing/release-objects.ts";
 
 /** Services in the form `KIND NAME VOLUME [IMAGE] [SELECTOR]`. */
 type Version = readonly string[];

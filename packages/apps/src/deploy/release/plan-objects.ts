@@ -1,11 +1,11 @@
 /** Decides what a release does with each of its objects. Changes nothing. */
 import { equalTrees } from "@sagong/api/codec";
 import type { Session } from "@sagong/client/session";
-import { isWorkload } from "../../project/object-kinds.js";
-import { inspectObjects } from "./cluster-objects.js";
-import type { PlannedObject, ReleaseMode } from "./plan-stages.js";
-import { currentRelease, isUnfinished, type Release } from "./release.js";
-import { renderRelease } from "./render-release.js";
+import { isWorkload } from "../../project/object-kinds.ts";
+import { inspectObjects } from "./cluster-objects.ts";
+import type { PlannedObject, ReleaseMode } from "./plan-stages.ts";
+import { currentRelease, isUnfinished, type Release } from "./release.ts";
+import { renderRelease } from "./render-release.ts";
 
 export function modeOf({ restores }: Release, releases: readonly Release[]): ReleaseMode {
   if (restores !== undefined) return "restore";

@@ -3,15 +3,15 @@ import { INGRESSES, isApiError, type KubeObject, NODES } from "@sagong/api";
 import { BACKUP_FOLDERS } from "@sagong/api/extensions";
 import { deletesClaims } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
-import { findPlanLosses } from "../../project/find-plan-losses.js";
-import { holdsData, isMigration, objectId, objectName } from "../../project/object-kinds.js";
-import { needsWrite, type PlanStep } from "../../project/plan-project.js";
-import { RELEASE_WRITER } from "./cluster-objects.js";
-import { groupByService } from "./compose-changes.js";
-import { type Change, describeChanges, NO_CONTENT } from "./describe-changes.js";
-import { findLeftovers } from "./find-leftovers.js";
-import { modeOf, planObjects } from "./plan-objects.js";
-import { type PlannedObject, planStages } from "./plan-stages.js";
+import { findPlanLosses } from "../../project/find-plan-losses.ts";
+import { holdsData, isMigration, objectId, objectName } from "../../project/object-kinds.ts";
+import { needsWrite, type PlanStep } from "../../project/plan-project.ts";
+import { RELEASE_WRITER } from "./cluster-objects.ts";
+import { groupByService } from "./compose-changes.ts";
+import { type Change, describeChanges, NO_CONTENT } from "./describe-changes.ts";
+import { findLeftovers } from "./find-leftovers.ts";
+import { modeOf, planObjects } from "./plan-objects.ts";
+import { type PlannedObject, planStages } from "./plan-stages.ts";
 import {
   changeWarnings,
   describeTakenRoutes,
@@ -19,9 +19,9 @@ import {
   folderWarnings,
   repositoryFolders,
   unmountedPathWarnings,
-} from "./plan-warnings.js";
-import { currentRelease, isUnfinished, type Release } from "./release.js";
-import { compressContent, type StoredRelease } from "./release-store.js";
+} from "./plan-warnings.ts";
+import { currentRelease, isUnfinished, type Release } from "./release.ts";
+import { compressContent, type StoredRelease } from "./release-store.ts";
 
 export interface ReleasePlan {
   /**

@@ -1,10 +1,10 @@
 import type { KubeObject } from "@sagong/api";
 import { expect, it } from "vitest";
-import { testObject, testWorkload } from "../../testing/released-app.js";
-import { NO_CONTENT } from "./describe-changes.js";
-import { planStages, type ReleaseMode } from "./plan-stages.js";
-import { normalizeObjects } from "./release-content.js";
-import { renderRelease } from "./render-release.js";
+import { testObject, testWorkload } from "../../testing/released-app.ts";
+import { NO_CONTENT } from "./describe-changes.ts";
+import { planStages, type ReleaseMode } from "./plan-stages.ts";
+import { normalizeObjects } from "./release-content.ts";
+import { renderRelease } from "./render-release.ts";
 
 /** The names that each stage applies. */
 function stagesOf(objects: readonly KubeObject[], mode: ReleaseMode): readonly string[] {

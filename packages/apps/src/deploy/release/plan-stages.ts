@@ -14,10 +14,10 @@ import {
   isMigration,
   isWorkload,
   podTemplateOf,
-} from "../../project/object-kinds.js";
-import { needsWrite, type PlanStep } from "../../project/plan-project.js";
-import { hooksOf } from "./release-content.js";
-import type { RenderedObject } from "./render-release.js";
+} from "../../project/object-kinds.ts";
+import { needsWrite, type PlanStep } from "../../project/plan-project.ts";
+import { hooksOf } from "./release-content.ts";
+import type { RenderedObject } from "./render-release.ts";
 
 export type PlannedObject = RenderedObject & PlanStep;
 

@@ -1,14 +1,14 @@
 import type { KubeObject } from "@sagong/api";
 import { BACKUP, BACKUP_FOLDERS } from "@sagong/api/extensions";
 import { expect, it } from "vitest";
-import { testObject } from "../../testing/released-app.js";
+import { testObject } from "../../testing/released-app.ts";
 import {
   changeWarnings,
   describeTakenRoutes,
   folderWarnings,
   repositoryFolders,
-} from "./plan-warnings.js";
-import { normalizeObjects } from "./release-content.js";
+} from "./plan-warnings.ts";
+import { normalizeObjects } from "./release-content.ts";
 
 function ingress(name: string, ...hosts: readonly string[]): KubeObject {
   const spec = { rules: hosts.map((host) => ({ host })) };

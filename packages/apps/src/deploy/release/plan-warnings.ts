@@ -11,9 +11,9 @@ import type { HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { quoteIfNeeded } from "@sagong/base";
 import type { ClaimMount } from "@sagong/compose";
-import { groupKind, objectId, podTemplateOf } from "../../project/object-kinds.js";
-import type { PlannedObject } from "./plan-stages.js";
-import { configId } from "./release-content.js";
+import { groupKind, objectId, podTemplateOf } from "../../project/object-kinds.ts";
+import type { PlannedObject } from "./plan-stages.ts";
+import { configId } from "./release-content.ts";
 
 export function changeWarnings(
   before: readonly KubeObject[],

@@ -1,8 +1,8 @@
 import type { KubeObject } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { testObject, testWorkload } from "../../testing/released-app.js";
-import { describeChanges, NO_CONTENT, secretValues } from "./describe-changes.js";
-import { withInstalledHooks } from "./release-content.js";
+import { testObject, testWorkload } from "../../testing/released-app.ts";
+import { describeChanges, NO_CONTENT, secretValues } from "./describe-changes.ts";
+import { withInstalledHooks } from "./release-content.ts";
 
 function secret(name: string, password: string, hook: string = "pre-install"): KubeObject {
   const metadata = { name, annotations: { "helm.sh/hook": hook } };

@@ -12,8 +12,8 @@ import {
   objectId,
   objectName,
   podTemplateOf,
-} from "../../project/object-kinds.js";
-import type { ReleaseContent } from "./release.js";
+} from "../../project/object-kinds.ts";
+import type { ReleaseContent } from "./release.ts";
 
 /** Helm's annotation for objects that belong to one moment of a release. */
 const HOOK = "helm.sh/hook";

@@ -11,7 +11,7 @@ import {
   RELEASE_CONTENT_BYTES_MAX,
   unpackReleaseContent,
 } from "@sagong/client/session";
-import type { Release, ReleaseContent } from "./release.js";
+import type { Release, ReleaseContent } from "./release.ts";
 
 export interface StoredRelease extends Release {
   /** A write with an outdated version fails, so a command that lost its Lease completes nothing. */

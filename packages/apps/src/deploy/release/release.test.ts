@@ -1,10 +1,10 @@
 import { randomBytes } from "node:crypto";
 import type { ReleaseSummary } from "@sagong/api/extensions";
 import { expect, it } from "vitest";
-import { testObject, testWorkload } from "../../testing/released-app.js";
-import { describeChanges, NO_CONTENT } from "./describe-changes.js";
-import { keptReleases, rollbackTarget } from "./release.js";
-import { compressContent } from "./release-store.js";
+import { testObject, testWorkload } from "../../testing/released-app.ts";
+import { describeChanges, NO_CONTENT } from "./describe-changes.ts";
+import { keptReleases, rollbackTarget } from "./release.ts";
+import { compressContent } from "./release-store.ts";
 
 function history(...states: readonly ReleaseSummary["state"][]): readonly ReleaseSummary[] {
   return states.map((state, at) => {

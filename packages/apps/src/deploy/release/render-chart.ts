@@ -3,10 +3,10 @@ import type { Io } from "@sagong/base/terminal";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { findKubeconfig } from "@sagong/client/rest";
 import { runForOutput } from "@sagong/client/session";
-import { type DevProject, loadProject } from "../../project/load-project.js";
-import { isServed } from "../../project/plan-project.js";
-import type { Target } from "../servers/open-target.js";
-import { type DeployedProjectFlags, selectProject } from "./deployed-project.js";
+import { type DevProject, loadProject } from "../../project/load-project.ts";
+import { isServed } from "../../project/plan-project.ts";
+import type { Target } from "../servers/open-target.ts";
+import { type DeployedProjectFlags, selectProject } from "./deployed-project.ts";
 
 /** `offline` is the chart as rendered without a cluster. */
 export async function renderChart(

@@ -31,7 +31,7 @@ import type {
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 import { errorText } from "@sagong/base";
 import { CommandError } from "@sagong/client/session";
-import { writtenPlaces } from "../../project/handover/written-places.js";
+import { writtenPlaces } from "../../project/handover/written-places.ts";
 import {
   groupKind,
   isFoundation,
@@ -41,9 +41,9 @@ import {
   objectName,
   podTemplateOf,
   withPodTemplate,
-} from "../../project/object-kinds.js";
-import { isCompose, type Release, type ReleaseContent } from "./release.js";
-import { configId } from "./release-content.js";
+} from "../../project/object-kinds.ts";
+import { isCompose, type Release, type ReleaseContent } from "./release.ts";
+import { configId } from "./release-content.ts";
 
 export interface RenderedObject {
   readonly id: string;

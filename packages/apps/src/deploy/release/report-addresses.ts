@@ -14,8 +14,8 @@ import { styleOf } from "@sagong/base/terminal";
 import { keyOfTarget, objectEvents } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
 import { ingressUrl, type LocalPorts, readLocalPorts } from "@sagong/insight/status";
-import { groupKind, objectName } from "../../project/object-kinds.js";
-import { targetOf } from "../../project/plan-project.js";
+import { groupKind, objectName } from "../../project/object-kinds.ts";
+import { targetOf } from "../../project/plan-project.ts";
 
 /** Maximum wait for the first certificate of a new route. */
 const CERTIFICATE_MS = 30_000;

@@ -7,9 +7,9 @@ import { typeCommand } from "@sagong/base/testing";
 import { buildImage, defaultStoreFolder, ImageStore, type NamedImage } from "@sagong/node/images";
 import { commandContext } from "@sagong/orchestrator/parts";
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from "vitest";
-import { readOutgoingImage } from "../images/outgoing-image.js";
-import type { ReleasedImage } from "./release.js";
-import { type ImageChoice, resolveImages } from "./resolve-images.js";
+import { readOutgoingImage } from "../images/outgoing-image.ts";
+import type { ReleasedImage } from "./release.ts";
+import { type ImageChoice, resolveImages } from "./resolve-images.ts";
 
 const POD = {
   kind: "Deployment",

@@ -14,12 +14,12 @@ import {
   referenceText,
 } from "@sagong/node/images";
 import type { CommandContext } from "@sagong/orchestrator/parts";
-import { fullName } from "../../project/build/run-builder.js";
-import type { UpdatedImage } from "../../project/build/update-image.js";
-import { imageNames, podTemplateOf } from "../../project/object-kinds.js";
-import { readVolumes } from "../images/read-volumes.js";
-import { askRegistry, askRegistryForVolumes } from "../images/ask-registry.js";
-import type { ReleaseContent, ReleasedImage } from "./release.js";
+import { fullName } from "../../project/build/run-builder.ts";
+import type { UpdatedImage } from "../../project/build/update-image.ts";
+import { imageNames, podTemplateOf } from "../../project/object-kinds.ts";
+import { readVolumes } from "../images/read-volumes.ts";
+import { askRegistry, askRegistryForVolumes } from "../images/ask-registry.ts";
+import type { ReleaseContent, ReleasedImage } from "./release.ts";
 
 /** The images that the project builds, by their full names. */
 export type BuiltImages = ReadonlyMap<string, UpdatedImage>;

@@ -1,6 +1,6 @@
 import { BACKUP } from "@sagong/api/extensions";
 import { expect, it } from "vitest";
-import { listPlannedClaims } from "./restore-first.js";
+import { listPlannedClaims } from "./restore-first.ts";
 
 it("listPlannedClaims() finds the claims with backups, also those of a StatefulSet's templates", () => {
   const spec = {

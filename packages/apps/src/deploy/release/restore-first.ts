@@ -26,14 +26,14 @@ import { timeText } from "@sagong/api/meta";
 import { classNameOf, LOCAL_PROVISIONER, localVolume, volumeClaimNames } from "@sagong/api/types";
 import type { BackupSnapshot } from "@sagong/client/agent";
 import { CommandError, type Session } from "@sagong/client/session";
-import { writeObject } from "../../project/apply-plan.js";
-import { podTemplateOf } from "../../project/object-kinds.js";
-import { targetOf } from "../../project/plan-project.js";
-import { homeOf } from "../backups/app-volumes.js";
-import { askNode, readAppState } from "../backups/node-requests.js";
-import { acceptsPod, refuseOpenPorts } from "../backups/plan-restore.js";
-import { poll } from "../backups/restore-volumes.js";
-import { RELEASE_WRITER } from "./cluster-objects.js";
+import { writeObject } from "../../project/apply-plan.ts";
+import { podTemplateOf } from "../../project/object-kinds.ts";
+import { targetOf } from "../../project/plan-project.ts";
+import { homeOf } from "../backups/app-volumes.ts";
+import { askNode, readAppState } from "../backups/node-requests.ts";
+import { acceptsPod, refuseOpenPorts } from "../backups/plan-restore.ts";
+import { poll } from "../backups/restore-volumes.ts";
+import { RELEASE_WRITER } from "./cluster-objects.ts";
 
 /** A claim of a release that asks for backups. */
 export interface PlannedClaim extends SavedClaim {

@@ -1,12 +1,12 @@
 import { EXIT_FAILURE, EXIT_INTERRUPTED, EXIT_OK } from "@sagong/base/terminal";
 import { withSignal } from "@sagong/client/session";
 import type { CommandContext } from "@sagong/orchestrator/parts";
-import { TIMEOUT_MS } from "../../project/project-apps.js";
-import { knownTarget, type ReleaseFlags, withTarget } from "./deployed-project.js";
-import { findAuthor } from "../../project/find-author.js";
-import { offerRelease } from "./offer-release.js";
-import { nextNumber, type Release, rollbackTarget } from "./release.js";
-import { listReleases } from "./release-store.js";
+import { TIMEOUT_MS } from "../../project/project-apps.ts";
+import { knownTarget, type ReleaseFlags, withTarget } from "./deployed-project.ts";
+import { findAuthor } from "../../project/find-author.ts";
+import { offerRelease } from "./offer-release.ts";
+import { nextNumber, type Release, rollbackTarget } from "./release.ts";
+import { listReleases } from "./release-store.ts";
 
 /** Restores an earlier release as a new one. Resolves with the exit code. */
 export async function rollBack(

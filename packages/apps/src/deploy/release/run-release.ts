@@ -10,16 +10,16 @@ import type { ReleaseFailure } from "@sagong/api/extensions";
 import { errorText, escapeLine } from "@sagong/base";
 import { errStyleOf } from "@sagong/base/terminal";
 import { discover } from "@sagong/client/objects";
-import { isFoundation } from "../../project/object-kinds.js";
-import { secretValues } from "./describe-changes.js";
-import { waitForEarlierMigrations } from "./earlier-migrations.js";
-import { explainFailure } from "./explain-failure.js";
-import { modeOf, planObjects } from "./plan-objects.js";
-import { type PlannedObject, planStages, type Stage } from "./plan-stages.js";
-import type { Release } from "./release.js";
-import { createRelease, listReleases, type StoredRelease, updateRelease } from "./release-store.js";
-import { endOldWriters, type ReleaseContext, runStage, withInterrupt } from "./run-stage.js";
-import { cleanUp, closeUnfinished, takeBack } from "./take-back.js";
+import { isFoundation } from "../../project/object-kinds.ts";
+import { secretValues } from "./describe-changes.ts";
+import { waitForEarlierMigrations } from "./earlier-migrations.ts";
+import { explainFailure } from "./explain-failure.ts";
+import { modeOf, planObjects } from "./plan-objects.ts";
+import { type PlannedObject, planStages, type Stage } from "./plan-stages.ts";
+import type { Release } from "./release.ts";
+import { createRelease, listReleases, type StoredRelease, updateRelease } from "./release-store.ts";
+import { endOldWriters, type ReleaseContext, runStage, withInterrupt } from "./run-stage.ts";
+import { cleanUp, closeUnfinished, takeBack } from "./take-back.ts";
 
 interface StagedRelease {
   readonly planned: readonly PlannedObject[];

@@ -17,16 +17,16 @@ import {
 } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
 import { type Session, withSignal } from "@sagong/client/session";
-import { RESTARTED_AT } from "../../dev/development-object.js";
-import { applyPlan } from "../../project/apply-plan.js";
-import { handOverVolumes } from "../../project/handover/hand-over-volumes.js";
-import type { Handover } from "../../project/handover/plan-handover.js";
-import { groupKind, isMigration, isWorkload, podTemplateOf } from "../../project/object-kinds.js";
-import { needsWrite, targetOf } from "../../project/plan-project.js";
-import { RELEASE_WRITER } from "./cluster-objects.js";
-import { RolloutError } from "./explain-failure.js";
-import type { PlannedObject, Stage } from "./plan-stages.js";
-import { templateDigestOf } from "./render-release.js";
+import { RESTARTED_AT } from "../../dev/development-object.ts";
+import { applyPlan } from "../../project/apply-plan.ts";
+import { handOverVolumes } from "../../project/handover/hand-over-volumes.ts";
+import type { Handover } from "../../project/handover/plan-handover.ts";
+import { groupKind, isMigration, isWorkload, podTemplateOf } from "../../project/object-kinds.ts";
+import { needsWrite, targetOf } from "../../project/plan-project.ts";
+import { RELEASE_WRITER } from "./cluster-objects.ts";
+import { RolloutError } from "./explain-failure.ts";
+import type { PlannedObject, Stage } from "./plan-stages.ts";
+import { templateDigestOf } from "./render-release.ts";
 
 export interface StageContext {
   readonly session: Session;

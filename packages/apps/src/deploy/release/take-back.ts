@@ -1,31 +1,31 @@
 /** Ends unfinished releases, and removes what no release needs. Each function can be repeated. */
 import type { ReleaseFailure } from "@sagong/api/extensions";
 import { discover } from "@sagong/client/objects";
-import { applyPlan } from "../../project/apply-plan.js";
-import { writtenPlaces } from "../../project/handover/written-places.js";
+import { applyPlan } from "../../project/apply-plan.ts";
+import { writtenPlaces } from "../../project/handover/written-places.ts";
 import {
   isFoundation,
   isMigration,
   isWorkload,
   objectId,
   objectName,
-} from "../../project/object-kinds.js";
-import { deletionOf } from "../../project/plan-project.js";
-import { RELEASE_WRITER } from "./cluster-objects.js";
-import { stopIdleMigrations } from "./earlier-migrations.js";
-import { RolloutError } from "./explain-failure.js";
-import { findLeftovers } from "./find-leftovers.js";
-import { planObjects } from "./plan-objects.js";
-import { type PlannedObject, planStages } from "./plan-stages.js";
-import { currentRelease, isUnfinished, keptReleases } from "./release.js";
-import { deleteRelease, listReleases, type StoredRelease, updateRelease } from "./release-store.js";
+} from "../../project/object-kinds.ts";
+import { deletionOf } from "../../project/plan-project.ts";
+import { RELEASE_WRITER } from "./cluster-objects.ts";
+import { stopIdleMigrations } from "./earlier-migrations.ts";
+import { RolloutError } from "./explain-failure.ts";
+import { findLeftovers } from "./find-leftovers.ts";
+import { planObjects } from "./plan-objects.ts";
+import { type PlannedObject, planStages } from "./plan-stages.ts";
+import { currentRelease, isUnfinished, keptReleases } from "./release.ts";
+import { deleteRelease, listReleases, type StoredRelease, updateRelease } from "./release-store.ts";
 import {
   endOldWriters,
   type ReleaseContext,
   runStage,
   type StageContext,
   withInterrupt,
-} from "./run-stage.js";
+} from "./run-stage.ts";
 
 const DIED: ReleaseFailure = {
   reason: "the command ended before the release was done",

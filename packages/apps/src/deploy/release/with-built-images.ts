@@ -1,9 +1,9 @@
 import type { Workload } from "@sagong/compose";
 import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
 import type { CommandContext } from "@sagong/orchestrator/parts";
-import { fullName } from "../../project/build/run-builder.js";
-import { ServiceBuilds } from "../../project/build/service-builds.js";
-import type { BuiltImages } from "./resolve-images.js";
+import { fullName } from "../../project/build/run-builder.ts";
+import { ServiceBuilds } from "../../project/build/service-builds.ts";
+import type { BuiltImages } from "./resolve-images.ts";
 
 /** Builds the project's images. They stay in the store during `work`, even if they lose their names. */
 export async function withBuiltImages<T>(

@@ -15,10 +15,10 @@ import {
   readDockerConfig,
   storedName,
 } from "@sagong/node/images";
-import { hasImage } from "../images/has-image.js";
-import { findLocalImage } from "../images/outgoing-image.js";
-import { sendImages } from "../images/send-images.js";
-import type { Release, ReleasedImage } from "./release.js";
+import { hasImage } from "../images/has-image.ts";
+import { findLocalImage } from "../images/outgoing-image.ts";
+import { sendImages } from "../images/send-images.ts";
+import type { Release, ReleasedImage } from "./release.ts";
 
 /** Gives the release the names under which the nodes have the images. */
 export async function withSentImages(session: Session, release: Release): Promise<Release> {

@@ -1,15 +1,15 @@
 /** Regains a lost majority: one server becomes the only member of the store. */
 import { CONTINUE_SERVICE_ALONE } from "@sagong/orchestrator/service";
-import type { OutageError } from "../servers/explain-outage.js";
-import { chooseServers } from "../servers/open-target.js";
-import { caHashOf } from "../servers/reach-cluster.js";
-import { writeServerList } from "../servers/server-list.js";
-import { COMMON } from "../servers/server-scripts.js";
-import { confirmChanges } from "../servers/set-up-servers.js";
-import { waitForMachine } from "../servers/start-machine.js";
-import type { SurveyContext } from "../servers/survey-servers.js";
-import { STOP_SERVICE } from "./volume-scripts.js";
-import { nameOf, type RemovalChoice } from "./open-removal.js";
+import type { OutageError } from "../servers/explain-outage.ts";
+import { chooseServers } from "../servers/open-target.ts";
+import { caHashOf } from "../servers/reach-cluster.ts";
+import { writeServerList } from "../servers/server-list.ts";
+import { COMMON } from "../servers/server-scripts.ts";
+import { confirmChanges } from "../servers/set-up-servers.ts";
+import { waitForMachine } from "../servers/start-machine.ts";
+import type { SurveyContext } from "../servers/survey-servers.ts";
+import { STOP_SERVICE } from "./volume-scripts.ts";
+import { nameOf, type RemovalChoice } from "./open-removal.ts";
 
 /** Resolves with the other servers. Rethrows `outage` and its advice unless exactly one stays. */
 export async function continueAlone(

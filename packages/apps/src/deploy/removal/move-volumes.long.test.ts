@@ -11,12 +11,12 @@ import {
 import { localVolume, nodeOfVolume } from "@sagong/api/types";
 import { CommandError } from "@sagong/client/session";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.js";
-import type { AppState } from "../backups/app-volumes.js";
-import { moveVolumes } from "./move-volumes.js";
-import { planMoves, type RemovalServer } from "./plan-removal.js";
-import { parseServerFacts } from "../servers/server-facts.js";
-import type { SshConnection } from "../servers/ssh-connection.js";
+import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.ts";
+import type { AppState } from "../backups/app-volumes.ts";
+import { moveVolumes } from "./move-volumes.ts";
+import { planMoves, type RemovalServer } from "./plan-removal.ts";
+import { parseServerFacts } from "../servers/server-facts.ts";
+import type { SshConnection } from "../servers/ssh-connection.ts";
 
 const WAIT = { interval: 5, timeout: 20_000 };
 const FILL = `echo rows >table && chmod 640 table && ln -s table link && ln table twin

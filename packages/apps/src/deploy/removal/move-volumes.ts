@@ -12,24 +12,24 @@ import { ifFound, PERSISTENT_VOLUMES } from "@sagong/api";
 import { isReady } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import { CommandError, type Session, withSignal } from "@sagong/client/session";
-import { podsUsing } from "../backups/plan-restore.js";
+import { podsUsing } from "../backups/plan-restore.ts";
 import {
   attachVolume,
   detachVolume,
   recordNode,
   stopPods,
   waitForPods,
-} from "../backups/restore-volumes.js";
-import { DeployLease } from "../release/deploy-lease.js";
-import { type AppMoves, type VolumeMove, volumePath } from "./plan-removal.js";
-import type { ServerPool } from "../servers/server-pool.js";
+} from "../backups/restore-volumes.ts";
+import { DeployLease } from "../release/deploy-lease.ts";
+import { type AppMoves, type VolumeMove, volumePath } from "./plan-removal.ts";
+import type { ServerPool } from "../servers/server-pool.ts";
 import {
   checksumScript,
   commitScript,
   discardScript,
   receiveScript,
   sendScript,
-} from "./volume-scripts.js";
+} from "./volume-scripts.ts";
 
 export interface MoveContext {
   readonly pool: Pick<ServerPool, "connect">;

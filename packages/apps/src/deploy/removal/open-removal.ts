@@ -1,13 +1,13 @@
 /** Finds the servers that leave and those that stay, and reaches the cluster. Changes nothing. */
 import { CommandError, throwAll } from "@sagong/client/session";
-import { chooseServers, type TargetChoice } from "../servers/open-target.js";
-import { findRemovalObstacles, type Removal, type RemovalServer } from "./plan-removal.js";
-import type { InspectedServer } from "../servers/plan-servers.js";
-import { caHashOf, reachCluster, type ReachedCluster } from "../servers/reach-cluster.js";
-import type { ServerList } from "../servers/server-list.js";
-import type { ServerPool } from "../servers/server-pool.js";
-import { SshError } from "../servers/ssh-connection.js";
-import { type SurveyContext, surveyServers } from "../servers/survey-servers.js";
+import { chooseServers, type TargetChoice } from "../servers/open-target.ts";
+import { findRemovalObstacles, type Removal, type RemovalServer } from "./plan-removal.ts";
+import type { InspectedServer } from "../servers/plan-servers.ts";
+import { caHashOf, reachCluster, type ReachedCluster } from "../servers/reach-cluster.ts";
+import type { ServerList } from "../servers/server-list.ts";
+import type { ServerPool } from "../servers/server-pool.ts";
+import { SshError } from "../servers/ssh-connection.ts";
+import { type SurveyContext, surveyServers } from "../servers/survey-servers.ts";
 
 export interface RemovalChoice extends TargetChoice {
   /** Node names or destinations. */

@@ -1,19 +1,19 @@
 import { NODES, PERSISTENT_VOLUMES, type Stored } from "@sagong/api";
 import { localVolume } from "@sagong/api/types";
 import { expect, it } from "vitest";
-import type { AppState } from "../backups/app-volumes.js";
-import { describeFirewallRule } from "../servers/blocked-ports.js";
-import { adviseOnOutage } from "../servers/explain-outage.js";
+import type { AppState } from "../backups/app-volumes.ts";
+import { describeFirewallRule } from "../servers/blocked-ports.ts";
+import { adviseOnOutage } from "../servers/explain-outage.ts";
 import {
   describeLeftData,
   findFullDisks,
   findRemovalObstacles,
   planMoves,
   type RemovalServer,
-} from "./plan-removal.js";
-import type { InspectedServer } from "../servers/plan-servers.js";
-import { parseServerFacts } from "../servers/server-facts.js";
-import { withSharedServers } from "../servers/share-servers.js";
+} from "./plan-removal.ts";
+import type { InspectedServer } from "../servers/plan-servers.ts";
+import { parseServerFacts } from "../servers/server-facts.ts";
+import { withSharedServers } from "../servers/share-servers.ts";
 
 function inspected(name: string, { members = "abc", freeKib = 9_000_000 } = {}): InspectedServer {
   const identity = {

@@ -5,16 +5,16 @@ import { isBoundTo, nodeNamesOfVolume } from "@sagong/api/types";
 import { humanBytes } from "@sagong/base";
 import type { DataLoss } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
-import { type AppState, type ClaimPlace, homeOf } from "../backups/app-volumes.js";
-import { placeVolumes, podsUsing } from "../backups/plan-restore.js";
-import { describeLostVolumes } from "../servers/lost-servers.js";
+import { type AppState, type ClaimPlace, homeOf } from "../backups/app-volumes.ts";
+import { placeVolumes, podsUsing } from "../backups/plan-restore.ts";
+import { describeLostVolumes } from "../servers/lost-servers.ts";
 import {
   type ClusterNode,
   describeTolerance,
   type InspectedServer,
-} from "../servers/plan-servers.js";
-import type { ServerList } from "../servers/server-list.js";
-import { HOME } from "../servers/server-scripts.js";
+} from "../servers/plan-servers.ts";
+import type { ServerList } from "../servers/server-list.ts";
+import { HOME } from "../servers/server-scripts.ts";
 
 export interface RemovalServer {
   readonly name: string;

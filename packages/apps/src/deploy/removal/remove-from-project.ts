@@ -1,8 +1,8 @@
 import { dirname } from "node:path";
 import type { CommandContext } from "@sagong/orchestrator/parts";
-import { projectFolder } from "../../project/load-project.js";
-import { TIMEOUT_MS } from "../../project/project-apps.js";
-import { type ReleaseFlags, selectProject } from "../release/deployed-project.js";
+import { projectFolder } from "../../project/load-project.ts";
+import { TIMEOUT_MS } from "../../project/project-apps.ts";
+import { type ReleaseFlags, selectProject } from "../release/deployed-project.ts";
 
 /** Removes servers of this folder's project. Reads none of the project's files, and releases nothing. */
 export async function removeFromProject(
@@ -14,6 +14,6 @@ export async function removeFromProject(
   const selection = selectProject(flags);
   const folder = flags.file ? projectFolder(selection) : dirname(selection.dataDir);
   const choice = { folder, servers: [], flags, environment, yes, mayInstall: false };
-  const { removeServers } = await import("./remove-servers.js"); // Few commands remove a server.
+  const { removeServers } = await import("./remove-servers.ts"); // Few commands remove a server.
   await removeServers({ ...choice, remove, timeoutMs }, context);
 }

@@ -11,12 +11,12 @@ import { quoteIfNeeded } from "@sagong/base";
 import { DataLossReader } from "@sagong/client/objects";
 import { CommandError, type Session, throwAll } from "@sagong/client/session";
 import { type CommandContext, waitUntil } from "@sagong/orchestrator/parts";
-import type { AppState, ClaimPlace } from "../backups/app-volumes.js";
-import { readAppState } from "../backups/node-requests.js";
-import { podsUsing } from "../backups/plan-restore.js";
-import { hasLostMajority, OutageError } from "../servers/explain-outage.js";
-import { moveVolumes } from "./move-volumes.js";
-import { connectThrough } from "../servers/open-target.js";
+import type { AppState, ClaimPlace } from "../backups/app-volumes.ts";
+import { readAppState } from "../backups/node-requests.ts";
+import { podsUsing } from "../backups/plan-restore.ts";
+import { hasLostMajority, OutageError } from "../servers/explain-outage.ts";
+import { moveVolumes } from "./move-volumes.ts";
+import { connectThrough } from "../servers/open-target.ts";
 import {
   type AppMoves,
   describeLeftData,
@@ -25,16 +25,16 @@ import {
   formatRemoval,
   planMoves,
   type Removal,
-} from "./plan-removal.js";
-import { listNodes } from "../servers/reach-cluster.js";
-import { rememberCluster } from "../servers/remember-cluster.js";
-import { ServerPool } from "../servers/server-pool.js";
-import { removeNodeScript } from "../servers/server-scripts.js";
-import { confirmChanges } from "../servers/set-up-servers.js";
-import type { SurveyContext } from "../servers/survey-servers.js";
-import { RETIRE, sizeScript, STOP_SERVICE } from "./volume-scripts.js";
-import { continueAlone } from "./continue-alone.js";
-import { type OpenRemoval, openRemoval, type RemovalChoice } from "./open-removal.js";
+} from "./plan-removal.ts";
+import { listNodes } from "../servers/reach-cluster.ts";
+import { rememberCluster } from "../servers/remember-cluster.ts";
+import { ServerPool } from "../servers/server-pool.ts";
+import { removeNodeScript } from "../servers/server-scripts.ts";
+import { confirmChanges } from "../servers/set-up-servers.ts";
+import type { SurveyContext } from "../servers/survey-servers.ts";
+import { RETIRE, sizeScript, STOP_SERVICE } from "./volume-scripts.ts";
+import { continueAlone } from "./continue-alone.ts";
+import { type OpenRemoval, openRemoval, type RemovalChoice } from "./open-removal.ts";
 
 const SUCCESSOR_MS = 45_000;
 const changes = true;

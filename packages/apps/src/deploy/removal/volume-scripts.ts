@@ -4,7 +4,7 @@
  */
 import { shellQuoted } from "@sagong/base";
 import { SERVICE } from "@sagong/orchestrator/service";
-import { COMMON, HOME } from "../servers/server-scripts.js";
+import { COMMON, HOME } from "../servers/server-scripts.ts";
 
 /** A login script may print text before the archive. */
 const MARK = "sagong-archive";

@@ -6,11 +6,11 @@
 import { isIP } from "node:net";
 import { quoteIfNeeded, shellQuoted } from "@sagong/base";
 import { CommandError } from "@sagong/client/session";
-import type { InspectedServer } from "./plan-servers.js";
-import type { ServerFacts } from "./server-facts.js";
-import type { ServerPool } from "./server-pool.js";
-import { connectScript } from "./server-scripts.js";
-import type { SshConnection } from "./ssh-connection.js";
+import type { InspectedServer } from "./plan-servers.ts";
+import type { ServerFacts } from "./server-facts.ts";
+import type { ServerPool } from "./server-pool.ts";
+import { connectScript } from "./server-scripts.ts";
+import type { SshConnection } from "./ssh-connection.ts";
 
 export interface Peer {
   readonly name: string;

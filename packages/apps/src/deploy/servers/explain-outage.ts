@@ -1,12 +1,12 @@
 /** Explains why no server's API answers, and prints the way out. Changes nothing. */
 import { quoteIfNeeded } from "@sagong/base";
 import { CommandError } from "@sagong/client/session";
-import { findBlockedPorts } from "./blocked-ports.js";
-import type { InspectedServer } from "./plan-servers.js";
-import { caHashOf } from "./reach-cluster.js";
-import { environmentFlag, type ServerList, serverListPath } from "./server-list.js";
-import type { ServerPool } from "./server-pool.js";
-import { SshError } from "./ssh-connection.js";
+import { findBlockedPorts } from "./blocked-ports.ts";
+import type { InspectedServer } from "./plan-servers.ts";
+import { caHashOf } from "./reach-cluster.ts";
+import { environmentFlag, type ServerList, serverListPath } from "./server-list.ts";
+import type { ServerPool } from "./server-pool.ts";
+import { SshError } from "./ssh-connection.ts";
 
 export class OutageError extends CommandError {
   /** The servers that answer through ssh, and have the cluster's data. */

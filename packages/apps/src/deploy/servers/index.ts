@@ -1,2 +1,2 @@
 /** The way to closed servers. Commands about objects load this without the rest of `deploy`. */
-export { openApiTunnel } from "./open-api-tunnel.js";
+export { openApiTunnel } from "./open-api-tunnel.ts";

@@ -1,18 +1,18 @@
 /** Installs packages and Sagong on servers, and starts nothing. */
 import { basename } from "node:path";
 import { throwAll } from "@sagong/client/session";
-import type { InspectedServer } from "./plan-servers.js";
-import type { ServerArchives } from "./server-archive.js";
-import type { ServerFacts } from "./server-facts.js";
-import type { ServerPool } from "./server-pool.js";
+import type { InspectedServer } from "./plan-servers.ts";
+import type { ServerArchives } from "./server-archive.ts";
+import type { ServerFacts } from "./server-facts.ts";
+import type { ServerPool } from "./server-pool.ts";
 import {
   INSTALL_UPLOAD,
   installPackagesScript,
   PREPARE_UPLOAD,
   REMOVE_UPLOAD,
   UPLOAD_DIR,
-} from "./server-scripts.js";
-import { ScriptError, type SshConnection } from "./ssh-connection.js";
+} from "./server-scripts.ts";
+import { ScriptError, type SshConnection } from "./ssh-connection.ts";
 
 /** Installs on all servers at once. A problem that several of them have is reported once. */
 export async function installServers(

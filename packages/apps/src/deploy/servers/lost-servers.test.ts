@@ -1,8 +1,8 @@
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { describeLostVolumes, withReinstalled } from "./lost-servers.js";
-import { parseServerFacts } from "./server-facts.js";
-import type { Survey, SurveyContext } from "./survey-servers.js";
+import { describeLostVolumes, withReinstalled } from "./lost-servers.ts";
+import { parseServerFacts } from "./server-facts.ts";
+import type { Survey, SurveyContext } from "./survey-servers.ts";
 
 const EMPTY =
   "system=Linux\nprocessor=x86_64\naddresses=10.0.0.2\nsystemd=yes\ndata=/var/lib/sagong/.sagong";

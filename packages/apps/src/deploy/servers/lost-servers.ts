@@ -2,9 +2,9 @@
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { nodeOfVolume } from "@sagong/api/types";
 import { CommandError } from "@sagong/client/session";
-import { type NewServer, planServers, remainingNodes } from "./plan-servers.js";
-import { environmentFlag, type ServerList } from "./server-list.js";
-import type { Survey, SurveyContext } from "./survey-servers.js";
+import { type NewServer, planServers, remainingNodes } from "./plan-servers.ts";
+import { environmentFlag, type ServerList } from "./server-list.ts";
+import type { Survey, SurveyContext } from "./survey-servers.ts";
 
 /** Applies `--replace NAME DESTINATION`. Throws `CommandError`. */
 export function withReplacement(survey: Survey, name: string, destination: string): Survey {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { hostOf, parseNamedServer } from "./named-server.js";
+import { hostOf, parseNamedServer } from "./named-server.ts";
 
 describe("parseNamedServer()", () => {
   it.each([

@@ -5,8 +5,8 @@ import type { Io } from "@sagong/base/terminal";
 import { startDeadline } from "@sagong/client/objects";
 import { type Kubeconfig, KubeconfigError, RestConnection } from "@sagong/client/rest";
 import { CommandError } from "@sagong/client/session";
-import { hostOf } from "./named-server.js";
-import { SshConnection } from "./ssh-connection.js";
+import { hostOf } from "./named-server.ts";
+import { SshConnection } from "./ssh-connection.ts";
 
 export interface ApiTunnel {
   /** The caller closes it. */

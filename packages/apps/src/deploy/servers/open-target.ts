@@ -20,21 +20,21 @@ import {
   withImpersonation,
 } from "@sagong/client/session";
 import { commandContext } from "@sagong/orchestrator/parts";
-import { explainStoppedCluster } from "../../project/stopped-cluster.js";
-import { findAuthor } from "../../project/find-author.js";
-import { findBlockedPorts } from "./blocked-ports.js";
-import { withReinstalled, withReplacement } from "./lost-servers.js";
-import { type NamedServer, parseNamedServer } from "./named-server.js";
-import { type ApiTunnel, openApiTunnel } from "./open-api-tunnel.js";
-import { prepareFailover } from "./prepare-failover.js";
-import { provePodPath } from "./prove-path.js";
-import { listWarnings, offerSecurity, rememberCluster } from "./remember-cluster.js";
-import { readServerList, type ServerList, serverListPath } from "./server-list.js";
-import { ServerPool } from "./server-pool.js";
-import type { SetUpChoice } from "./set-up-servers.js";
-import { shareServers } from "./share-servers.js";
-import { setAdmission } from "./start-machine.js";
-import { type Survey, type SurveyContext, surveyServers } from "./survey-servers.js";
+import { explainStoppedCluster } from "../../project/stopped-cluster.ts";
+import { findAuthor } from "../../project/find-author.ts";
+import { findBlockedPorts } from "./blocked-ports.ts";
+import { withReinstalled, withReplacement } from "./lost-servers.ts";
+import { type NamedServer, parseNamedServer } from "./named-server.ts";
+import { type ApiTunnel, openApiTunnel } from "./open-api-tunnel.ts";
+import { prepareFailover } from "./prepare-failover.ts";
+import { provePodPath } from "./prove-path.ts";
+import { listWarnings, offerSecurity, rememberCluster } from "./remember-cluster.ts";
+import { readServerList, type ServerList, serverListPath } from "./server-list.ts";
+import { ServerPool } from "./server-pool.ts";
+import type { SetUpChoice } from "./set-up-servers.ts";
+import { shareServers } from "./share-servers.ts";
+import { setAdmission } from "./start-machine.ts";
+import { type Survey, type SurveyContext, surveyServers } from "./survey-servers.ts";
 
 export interface TargetChoice extends SetUpChoice {
   /** Servers from the command line. See `parseNamedServer()`. */
@@ -213,7 +213,7 @@ async function changeServers(
   const survey = await withReinstalled(chosen, context);
   const isOptional = found.added.length === 0 && !secure && !upgradeServers;
   if (isOptional && survey.added.length === 0) return survey;
-  const { setUpServers } = await import("./set-up-servers.js"); // Most commands install nothing.
+  const { setUpServers } = await import("./set-up-servers.ts"); // Most commands install nothing.
   return setUpServers(survey, { ...choice, isOptional }, context);
 }
 

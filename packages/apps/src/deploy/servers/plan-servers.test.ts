@@ -5,9 +5,9 @@ import {
   formatPlannedServer,
   type NewServer,
   planServers,
-} from "./plan-servers.js";
-import { planSetUp, type SetUpRequest } from "./plan-set-up.js";
-import { parseServerFacts } from "./server-facts.js";
+} from "./plan-servers.ts";
+import { planSetUp, type SetUpRequest } from "./plan-set-up.ts";
+import { parseServerFacts } from "./server-facts.ts";
 
 /** `lines` override those of a suitable server. */
 function server(number: number, ...lines: readonly string[]): NewServer {

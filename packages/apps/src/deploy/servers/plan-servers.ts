@@ -1,9 +1,9 @@
 /** Decides what becomes of servers that are not in the cluster yet, and what stands in the way. Pure. */
 import { BlockList, isIPv4 } from "node:net";
 import { formatCount, humanBytes, naturalOrder } from "@sagong/base";
-import { hostOf, type NamedServer } from "./named-server.js";
-import type { ServerFacts } from "./server-facts.js";
-import { DATA_DIR } from "./server-scripts.js";
+import { hostOf, type NamedServer } from "./named-server.ts";
+import type { ServerFacts } from "./server-facts.ts";
+import { DATA_DIR } from "./server-scripts.ts";
 
 export interface InspectedServer {
   readonly destination: string;

@@ -10,9 +10,9 @@ import {
   type NewServer,
   type PlannedServer,
   planServers,
-} from "./plan-servers.js";
-import { ARCHIVE_ADVICE, type ServerArchives } from "./server-archive.js";
-import { SECURE_FLAGS, secureFlagsOf, type ServerFacts } from "./server-facts.js";
+} from "./plan-servers.ts";
+import { ARCHIVE_ADVICE, type ServerArchives } from "./server-archive.ts";
+import { SECURE_FLAGS, secureFlagsOf, type ServerFacts } from "./server-facts.ts";
 
 export interface Member extends InspectedServer {
   readonly node: ClusterNode;

@@ -5,7 +5,7 @@
 import { ifFound, NODES, SERVICES } from "@sagong/api";
 import { HEARTBEAT_TIMEOUT } from "@sagong/api/extensions";
 import type { Io } from "@sagong/base/terminal";
-import { type ReachedCluster, withAdminCalls } from "./reach-cluster.js";
+import { type ReachedCluster, withAdminCalls } from "./reach-cluster.ts";
 
 /** Long enough for an election in the store and the repetition of a heartbeat that it has delayed. */
 const TIMEOUT = "10s";

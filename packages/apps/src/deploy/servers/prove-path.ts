@@ -6,8 +6,8 @@
 import { VXLAN_PORT, WIREGUARD_DEVICE_PREFIX, WIREGUARD_PORT } from "@sagong/api/extensions";
 import { shellQuoted } from "@sagong/base";
 import { CommandError } from "@sagong/client/session";
-import { COMMON } from "./server-scripts.js";
-import type { SshConnection } from "./ssh-connection.js";
+import { COMMON } from "./server-scripts.ts";
+import type { SshConnection } from "./ssh-connection.ts";
 
 type Server = Pick<SshConnection, "destination" | "runScript">;
 

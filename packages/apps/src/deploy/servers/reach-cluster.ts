@@ -10,12 +10,12 @@ import { type Kubeconfig, RestConnection } from "@sagong/client/rest";
 import { CommandError } from "@sagong/client/session";
 import { caCertHash } from "@sagong/orchestrator/joining";
 import { CONTROL_PLANE_LABEL } from "@sagong/orchestrator/parts";
-import { API_PORT } from "./open-api-tunnel.js";
-import type { ClusterNode, ExistingCluster } from "./plan-servers.js";
-import type { ServerFacts } from "./server-facts.js";
-import type { ServerPool } from "./server-pool.js";
-import { DIAGNOSE } from "./server-scripts.js";
-import type { SshConnection } from "./ssh-connection.js";
+import { API_PORT } from "./open-api-tunnel.ts";
+import type { ClusterNode, ExistingCluster } from "./plan-servers.ts";
+import type { ServerFacts } from "./server-facts.ts";
+import type { ServerPool } from "./server-pool.ts";
+import { DIAGNOSE } from "./server-scripts.ts";
+import type { SshConnection } from "./ssh-connection.ts";
 
 export interface ReachedCluster extends ExistingCluster {
   readonly ssh: SshConnection;

@@ -3,17 +3,17 @@ import { join } from "node:path";
 import { hostAndPort, SAGONG_VERSION } from "@sagong/base";
 import { type KubeconfigFile, renewKubeconfig } from "@sagong/client/pki";
 import type { Kubeconfig } from "@sagong/client/rest";
-import { API_PORT } from "./open-api-tunnel.js";
-import { compareVersions } from "./plan-servers.js";
-import { API_SERVER_NAME, type ReachedCluster } from "./reach-cluster.js";
-import { SECURE_FLAGS, secureFlagsOf } from "./server-facts.js";
+import { API_PORT } from "./open-api-tunnel.ts";
+import { compareVersions } from "./plan-servers.ts";
+import { API_SERVER_NAME, type ReachedCluster } from "./reach-cluster.ts";
+import { SECURE_FLAGS, secureFlagsOf } from "./server-facts.ts";
 import {
   environmentFlag,
   makeDeployFolder,
   type ServerList,
   writeServerList,
-} from "./server-list.js";
-import { DATA_DIR } from "./server-scripts.js";
+} from "./server-list.ts";
+import { DATA_DIR } from "./server-scripts.ts";
 
 interface RememberOptions {
   readonly folder: string;

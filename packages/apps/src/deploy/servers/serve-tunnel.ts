@@ -6,8 +6,8 @@ import { aborted, type Io } from "@sagong/base/terminal";
 import { KUBECONFIG_CONTEXT, writeKubeconfig } from "@sagong/client/pki";
 import { findKubeconfig } from "@sagong/client/rest";
 import { CommandError } from "@sagong/client/session";
-import type { Target } from "./open-target.js";
-import { adminKubeconfig } from "./remember-cluster.js";
+import type { Target } from "./open-target.ts";
+import { adminKubeconfig } from "./remember-cluster.ts";
 
 /** Keeps a kubeconfig for the target's tunnel until Ctrl-C. Rejects if the connection is cut. */
 export async function serveTunnel({ session, servers }: Target, io: Io): Promise<void> {

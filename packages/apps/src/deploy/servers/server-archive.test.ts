@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { expect, it, onTestFinished } from "vitest";
-import { chooseArchives } from "./server-archive.js";
+import { chooseArchives } from "./server-archive.ts";
 
 it("chooseArchives() finds the archive for each processor, and names what a folder lacks", async () => {
   const archive = mkdtempSync(`${tmpdir()}/sagong-archives-`);

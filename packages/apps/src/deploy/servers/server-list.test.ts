@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { readServerList, withServer, writeServerList } from "./server-list.js";
+import { readServerList, withServer, writeServerList } from "./server-list.ts";
 
 describe("the list of servers", () => {
   it("is private, ignored by git, and checked when it is read", async () => {

@@ -9,7 +9,7 @@ import { errorText, hasCode, isRecord } from "@sagong/base";
 import { replaceFileDurably } from "@sagong/base/real";
 import { DEPLOY_FOLDER } from "@sagong/base/terminal";
 import { CommandError } from "@sagong/client/session";
-import { type NamedServer, parseNamedServer } from "./named-server.js";
+import { type NamedServer, parseNamedServer } from "./named-server.ts";
 
 export interface ListedServer extends NamedServer {
   /** Name of its node. Undefined until it has joined. */

@@ -1,7 +1,7 @@
 import type { Io } from "@sagong/base/terminal";
-import { parseServerFacts, type ServerFacts } from "./server-facts.js";
-import { INSPECT } from "./server-scripts.js";
-import { SshConnection } from "./ssh-connection.js";
+import { parseServerFacts, type ServerFacts } from "./server-facts.ts";
+import { INSPECT } from "./server-scripts.ts";
+import { SshConnection } from "./ssh-connection.ts";
 
 /** The connections of one command. Each server is connected at most once, also if that fails. */
 export class ServerPool {

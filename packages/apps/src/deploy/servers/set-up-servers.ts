@@ -11,16 +11,16 @@ import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { escapeLine } from "@sagong/base";
 import { askYesOrNo, canAsk, type Io } from "@sagong/base/terminal";
 import { CommandError, CommandErrors, errorLine, throwAll } from "@sagong/client/session";
-import { installServers } from "./install-servers.js";
-import { describeLostVolumes } from "./lost-servers.js";
-import { planSetUp, type SetUpPlan } from "./plan-set-up.js";
-import { listNodes, reachCluster, type ReachedCluster, withAdminCalls } from "./reach-cluster.js";
-import { type ArchiveChoice, chooseArchives } from "./server-archive.js";
-import { type ServerList, withServer, writeServerList } from "./server-list.js";
-import { removeNodeScript } from "./server-scripts.js";
-import { initMachine, joinMachine, type StartedServer } from "./start-machine.js";
-import type { Survey, SurveyContext } from "./survey-servers.js";
-import { inspectMembers, upgradeServers } from "./upgrade-servers.js";
+import { installServers } from "./install-servers.ts";
+import { describeLostVolumes } from "./lost-servers.ts";
+import { planSetUp, type SetUpPlan } from "./plan-set-up.ts";
+import { listNodes, reachCluster, type ReachedCluster, withAdminCalls } from "./reach-cluster.ts";
+import { type ArchiveChoice, chooseArchives } from "./server-archive.ts";
+import { type ServerList, withServer, writeServerList } from "./server-list.ts";
+import { removeNodeScript } from "./server-scripts.ts";
+import { initMachine, joinMachine, type StartedServer } from "./start-machine.ts";
+import type { Survey, SurveyContext } from "./survey-servers.ts";
+import { inspectMembers, upgradeServers } from "./upgrade-servers.ts";
 
 export interface SetUpChoice extends ArchiveChoice {
   /** Absolute path of the project's folder. */

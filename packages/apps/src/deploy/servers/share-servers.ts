@@ -2,10 +2,10 @@
 import { NODES } from "@sagong/api";
 import { SSH_DESTINATION } from "@sagong/api/extensions";
 import type { Io } from "@sagong/base/terminal";
-import { hostOf } from "./named-server.js";
-import type { ClusterNode } from "./plan-servers.js";
-import { type ReachedCluster, withAdminCalls } from "./reach-cluster.js";
-import type { ServerList } from "./server-list.js";
+import { hostOf } from "./named-server.ts";
+import type { ClusterNode } from "./plan-servers.ts";
+import { type ReachedCluster, withAdminCalls } from "./reach-cluster.ts";
+import type { ServerList } from "./server-list.ts";
 
 /** Only writes to nodes that have no destination yet. */
 export async function shareServers(

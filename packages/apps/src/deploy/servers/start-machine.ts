@@ -7,13 +7,13 @@ import { BOOTSTRAP_NAMESPACE, bootstrapSecretName } from "@sagong/client/pki";
 import { CommandError } from "@sagong/client/session";
 import { newBootstrapToken, tokenSecret } from "@sagong/orchestrator/joining";
 import { CONTROL_PLANE_LABEL, FIREWALL_ALLOW } from "@sagong/orchestrator/parts";
-import { hasArrived, suggestFirewallRule, tryPorts } from "./blocked-ports.js";
-import { API_PORT } from "./open-api-tunnel.js";
-import type { PlannedServer } from "./plan-servers.js";
-import { provePodPath } from "./prove-path.js";
-import { type ReachedCluster, type ServerContext, withAdminCalls } from "./reach-cluster.js";
-import { routeScript, startServiceScript, TOKEN_FILE, WAIT_UNTIL_READY } from "./server-scripts.js";
-import type { SshConnection } from "./ssh-connection.js";
+import { hasArrived, suggestFirewallRule, tryPorts } from "./blocked-ports.ts";
+import { API_PORT } from "./open-api-tunnel.ts";
+import type { PlannedServer } from "./plan-servers.ts";
+import { provePodPath } from "./prove-path.ts";
+import { type ReachedCluster, type ServerContext, withAdminCalls } from "./reach-cluster.ts";
+import { routeScript, startServiceScript, TOKEN_FILE, WAIT_UNTIL_READY } from "./server-scripts.ts";
+import type { SshConnection } from "./ssh-connection.ts";
 
 export interface StartedServer extends PlannedServer {
   /** Flags about the firewall and encryption. */

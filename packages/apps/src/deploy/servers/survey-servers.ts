@@ -6,9 +6,9 @@
  */
 import { CommandError } from "@sagong/client/session";
 import type { CommandContext } from "@sagong/orchestrator/parts";
-import { explainOutage } from "./explain-outage.js";
-import type { NamedServer } from "./named-server.js";
-import type { NewServer } from "./plan-servers.js";
+import { explainOutage } from "./explain-outage.ts";
+import type { NamedServer } from "./named-server.ts";
+import type { NewServer } from "./plan-servers.ts";
 import {
   caHashOf,
   listNodes,
@@ -16,11 +16,11 @@ import {
   reachCluster,
   type ReachedCluster,
   type ServerContext,
-} from "./reach-cluster.js";
-import { type ListedServer, type ServerList, withServer } from "./server-list.js";
-import { withSharedServers } from "./share-servers.js";
-import { SshError } from "./ssh-connection.js";
-import { waitForMachine } from "./start-machine.js";
+} from "./reach-cluster.ts";
+import { type ListedServer, type ServerList, withServer } from "./server-list.ts";
+import { withSharedServers } from "./share-servers.ts";
+import { SshError } from "./ssh-connection.ts";
+import { waitForMachine } from "./start-machine.ts";
 
 export interface Survey {
   readonly cluster: ReachedCluster | undefined;

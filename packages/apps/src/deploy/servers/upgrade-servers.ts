@@ -6,13 +6,13 @@ import { WIREGUARD_PORT } from "@sagong/api/extensions";
 import { realClock } from "@sagong/base/real";
 import { CommandError, throwAll } from "@sagong/client/session";
 import { waitUntil } from "@sagong/orchestrator/parts";
-import { remainingNodes } from "./plan-servers.js";
-import type { Member, SetUpRequest } from "./plan-set-up.js";
-import { provePodPath } from "./prove-path.js";
-import { caHashOf, listNodes, type ReachedCluster, withAdminCalls } from "./reach-cluster.js";
-import { SECURE_FLAGS, secureFlagsOf } from "./server-facts.js";
-import { datagramScript, HOME, operatorScript } from "./server-scripts.js";
-import type { Survey, SurveyContext } from "./survey-servers.js";
+import { remainingNodes } from "./plan-servers.ts";
+import type { Member, SetUpRequest } from "./plan-set-up.ts";
+import { provePodPath } from "./prove-path.ts";
+import { caHashOf, listNodes, type ReachedCluster, withAdminCalls } from "./reach-cluster.ts";
+import { SECURE_FLAGS, secureFlagsOf } from "./server-facts.ts";
+import { datagramScript, HOME, operatorScript } from "./server-scripts.ts";
+import type { Survey, SurveyContext } from "./survey-servers.ts";
 
 const READY_MS = 60_000;
 

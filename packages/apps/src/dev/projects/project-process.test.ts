@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { assertDefined } from "@sagong/base";
 import { markdownTable } from "@sagong/base/testing";
 import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
-import { getOrCreateProject, projectFile } from "../../project/project-records.js";
+import { getOrCreateProject, projectFile } from "../../project/project-records.ts";
 import {
   requestFromProjectProcess,
   findProjectProcess,
   type ProjectLocation,
   type RequestHandler,
   serveProject,
-} from "./project-process.js";
+} from "./project-process.ts";
 
 let place: ProjectLocation;
 beforeEach(() => {

@@ -17,7 +17,7 @@ import {
 import { EXIT_FAILURE } from "@sagong/base/terminal";
 import { splitLines } from "@sagong/client/objects";
 import { CommandError, errorLine, ExitCodeError } from "@sagong/client/session";
-import { createFile, projectFile } from "../../project/project-records.js";
+import { createFile, projectFile } from "../../project/project-records.ts";
 
 export interface ProjectProcess extends ProcessIdentity {
   readonly port: number;

@@ -5,8 +5,8 @@ import type { Io } from "@sagong/base/terminal";
 import { KUBECONFIG_CONTEXT, writeKubeconfig } from "@sagong/client/pki";
 import { type Kubeconfig, loadKubeconfig, RestConnection } from "@sagong/client/rest";
 import { CommandError, openSession, type Session } from "@sagong/client/session";
-import { FIRST_NAMESPACE, projectFile } from "../../project/project-records.js";
-import type { ProjectLocation } from "./project-process.js";
+import { FIRST_NAMESPACE, projectFile } from "../../project/project-records.ts";
+import type { ProjectLocation } from "./project-process.ts";
 
 /**
  * Maximum number of concurrent requests, including logs. Above this limit, Node warns about a leak.

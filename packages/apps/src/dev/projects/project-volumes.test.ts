@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { findProjectVolume } from "../../project/project-records.js";
+import { findProjectVolume } from "../../project/project-records.ts";
 
 it("finds another project's volume by the name that Docker gives it", () => {
   const projects = [

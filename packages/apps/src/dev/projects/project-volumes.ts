@@ -5,13 +5,13 @@
  */
 import { existsSync } from "node:fs";
 import { isAbsolute, join, relative, sep } from "node:path";
-import { type DevProject, type ProjectSelection, VOLUMES } from "../../project/load-project.js";
-import { templateOf } from "../../project/pod-template.js";
+import { type DevProject, type ProjectSelection, VOLUMES } from "../../project/load-project.ts";
+import { templateOf } from "../../project/pod-template.ts";
 import {
   FIRST_NAMESPACE,
   listProjects,
   type ProjectRecord,
-} from "../../project/project-records.js";
+} from "../../project/project-records.ts";
 
 export interface NamedVolume {
   readonly name: string;

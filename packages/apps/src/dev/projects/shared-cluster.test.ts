@@ -9,7 +9,7 @@ import {
   stopCluster,
 } from "@sagong/orchestrator/parts";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { prepareClusterOpener } from "./shared-cluster.js";
+import { prepareClusterOpener } from "./shared-cluster.ts";
 
 const clock = realClock();
 const signal = new AbortController().signal;

@@ -12,16 +12,16 @@ import {
   type NetworkKind,
   withStartTurn,
 } from "@sagong/orchestrator/parts";
-import type { DevProject } from "../../project/load-project.js";
-import { listProjects, projectFile } from "../../project/project-records.js";
+import type { DevProject } from "../../project/load-project.ts";
+import { listProjects, projectFile } from "../../project/project-records.ts";
 import {
   checkNetwork,
   type DevCluster,
   openCluster,
   ignoredPortOffsetWarning,
-} from "../dev-cluster.js";
-import { prepareContainerOpener } from "../dev-in-container.js";
-import { findProjectProcess, type ProjectLocation } from "./project-process.js";
+} from "../dev-cluster.ts";
+import { prepareContainerOpener } from "../dev-in-container.ts";
+import { findProjectProcess, type ProjectLocation } from "./project-process.ts";
 
 export interface ClusterOptions extends ContainerFlags {
   readonly dataDir: string;

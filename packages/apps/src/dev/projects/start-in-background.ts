@@ -4,12 +4,12 @@ import { closeSync, openSync, readFileSync } from "node:fs";
 import { delay } from "@sagong/base";
 import { CommandError } from "@sagong/client/session";
 import type { CommandContext } from "@sagong/orchestrator/parts";
-import { projectFile } from "../../project/project-records.js";
+import { projectFile } from "../../project/project-records.ts";
 import {
   findProjectProcess,
   type ProjectLocation,
   type ProjectProcess,
-} from "./project-process.js";
+} from "./project-process.ts";
 
 const POLL_MS = 20;
 

@@ -12,12 +12,12 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { rewriteCommandHints } from "@sagong/base/terminal";
 import { keyIn, LAST_APPLIED } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
-import { applyPlan } from "../../project/apply-plan.js";
-import { type App, isRunning } from "../../project/project-apps.js";
-import { DEV_WRITER } from "../apply-app.js";
-import { RESTARTED_AT } from "../development-object.js";
-import { currentPods, listPods, waitForPods } from "./project-pods.js";
-import { dependenciesOf, meetsCondition, runsOnce } from "./service-order.js";
+import { applyPlan } from "../../project/apply-plan.ts";
+import { type App, isRunning } from "../../project/project-apps.ts";
+import { DEV_WRITER } from "../apply-app.ts";
+import { RESTARTED_AT } from "../development-object.ts";
+import { currentPods, listPods, waitForPods } from "./project-pods.ts";
+import { dependenciesOf, meetsCondition, runsOnce } from "./service-order.ts";
 
 export async function stopApp(session: Session, app: App): Promise<void> {
   for (const pod of currentPods(app, await listPods(session)))

@@ -9,15 +9,15 @@ import {
   type Style,
   type StyleName,
 } from "@sagong/base/terminal";
-import { ONE_OFF_LABEL, SERVICE } from "../../project/project-apps.js";
-import { plainImageName } from "../own-image-name.js";
+import { ONE_OFF_LABEL, SERVICE } from "../../project/project-apps.ts";
+import { plainImageName } from "../own-image-name.ts";
 import {
   chooseApps,
   currentPods,
   listPods,
   podNamespace,
   type RunningProject,
-} from "./project-pods.js";
+} from "./project-pods.ts";
 
 export interface ListedContainer {
   readonly service: string;

@@ -10,7 +10,7 @@ import {
   SERVICE_REVISION,
 } from "@sagong/api/extensions";
 import type { Container, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
-import { ONE_OFF_LABEL, SERVICE } from "../../project/project-apps.js";
+import { ONE_OFF_LABEL, SERVICE } from "../../project/project-apps.ts";
 
 export interface OneOffOptions {
   readonly service: string;

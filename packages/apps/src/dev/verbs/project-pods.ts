@@ -5,9 +5,9 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { defaultContainer, followObjects, type LogSource } from "@sagong/client/objects";
 import { CommandError, type Session, withTimeout } from "@sagong/client/session";
-import { type App, isRunning, TIMEOUT_MS } from "../../project/project-apps.js";
-import { checkService } from "../chosen-services.js";
-import { isScheduled } from "./service-order.js";
+import { type App, isRunning, TIMEOUT_MS } from "../../project/project-apps.ts";
+import { checkService } from "../chosen-services.ts";
+import { isScheduled } from "./service-order.ts";
 
 export interface RunningProject<A extends App = App> {
   readonly session: Session;

@@ -6,11 +6,11 @@ import type { Io } from "@sagong/base/terminal";
 import { CommandError } from "@sagong/client/session";
 import { ContainerCluster } from "@sagong/orchestrator/in-container";
 import { type CommandContext, removeFolder } from "@sagong/orchestrator/parts";
-import { loadProject, type ProjectSelection, VOLUMES } from "../../project/load-project.js";
-import { type ProjectRecord, readProject, writeProject } from "../../project/project-records.js";
-import { anonymousVolumesRoot } from "../anonymous-volumes.js";
-import type { ProjectLocation } from "../projects/project-process.js";
-import { knownFolder, reasonToKeep, setMembership } from "../projects/project-volumes.js";
+import { loadProject, type ProjectSelection, VOLUMES } from "../../project/load-project.ts";
+import { type ProjectRecord, readProject, writeProject } from "../../project/project-records.ts";
+import { anonymousVolumesRoot } from "../anonymous-volumes.ts";
+import type { ProjectLocation } from "../projects/project-process.ts";
+import { knownFolder, reasonToKeep, setMembership } from "../projects/project-volumes.ts";
 
 const NOT_DECLARED =
   "no active service has it as its own. To delete it, give it to a service again, and repeat this command";

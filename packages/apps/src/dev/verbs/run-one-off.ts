@@ -13,8 +13,8 @@ import {
 } from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
 import { CommandError, type Session, withSignal } from "@sagong/client/session";
-import { isRunning } from "../../project/project-apps.js";
-import { type OneOffOptions, oneOffPod } from "./one-off-pod.js";
+import { isRunning } from "../../project/project-apps.ts";
+import { type OneOffOptions, oneOffPod } from "./one-off-pod.ts";
 
 export interface OneOffRun
   extends Omit<OneOffOptions, "namespace" | "label">, Pick<PodCommand, "stdout" | "stderr"> {

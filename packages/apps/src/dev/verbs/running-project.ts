@@ -3,12 +3,12 @@ import { resolve } from "node:path";
 import { type Io, rewriteCommandHints } from "@sagong/base/terminal";
 import { CommandError } from "@sagong/client/session";
 import type { CommandContext } from "@sagong/orchestrator/parts";
-import { loadProject, type ProjectSelection, projectFolder } from "../../project/load-project.js";
-import { listApps } from "../../project/project-apps.js";
-import { findProject, listProjects, type ProjectRecord } from "../../project/project-records.js";
-import { withProjectSession } from "../projects/project-session.js";
-import { isClusterRunning } from "../projects/shared-cluster.js";
-import type { RunningProject } from "./project-pods.js";
+import { loadProject, type ProjectSelection, projectFolder } from "../../project/load-project.ts";
+import { listApps } from "../../project/project-apps.ts";
+import { findProject, listProjects, type ProjectRecord } from "../../project/project-records.ts";
+import { withProjectSession } from "../projects/project-session.ts";
+import { isClusterRunning } from "../projects/shared-cluster.ts";
+import type { RunningProject } from "./project-pods.ts";
 
 /** Undefined if the project has never run in the cluster. */
 export async function findRecord(

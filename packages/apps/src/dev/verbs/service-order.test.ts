@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import { meetsCondition, runInOrder } from "./service-order.js";
+import { meetsCondition, runInOrder } from "./service-order.ts";
 
 describe("runInOrder()", () => {
   it("starts an item after the end of those that it follows, and the others side by side", async () => {

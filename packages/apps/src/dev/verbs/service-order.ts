@@ -5,8 +5,8 @@ import {
   type ServiceState,
   WAIT_FOR,
 } from "@sagong/api/extensions";
-import { podTemplateOf } from "../../project/object-kinds.js";
-import type { App } from "../../project/project-apps.js";
+import { podTemplateOf } from "../../project/object-kinds.ts";
+import type { App } from "../../project/project-apps.ts";
 
 export function dependenciesOf({ object }: App): readonly AwaitedWorkload[] {
   return parseWaitFor(podTemplateOf(object)?.metadata?.annotations?.[WAIT_FOR] ?? "");

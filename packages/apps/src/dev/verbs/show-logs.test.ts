@@ -1,7 +1,7 @@
 import { badRequest, MESSAGE_PARTS } from "@sagong/api";
 import { expect, it } from "vitest";
-import type { RunningProject } from "./project-pods.js";
-import { showLogs } from "./show-logs.js";
+import type { RunningProject } from "./project-pods.ts";
+import { showLogs } from "./show-logs.ts";
 
 const POD = {
   metadata: { namespace: "shop", name: "migrate-1", uid: "1" },

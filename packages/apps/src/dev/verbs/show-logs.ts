@@ -6,9 +6,9 @@ import { errorText } from "@sagong/base";
 import { EXIT_FAILURE, EXIT_OK, printError } from "@sagong/base/terminal";
 import { followObjects } from "@sagong/client/objects";
 import { LogFollower } from "@sagong/client/session";
-import { listApps } from "../../project/project-apps.js";
-import { AppLog } from "../app-log.js";
-import { chooseApps, podNamespace, type RunningProject } from "./project-pods.js";
+import { listApps } from "../../project/project-apps.ts";
+import { AppLog } from "../app-log.ts";
+import { chooseApps, podNamespace, type RunningProject } from "./project-pods.ts";
 
 export interface LogOptions {
   readonly follow: boolean;

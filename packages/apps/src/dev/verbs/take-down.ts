@@ -4,18 +4,18 @@ import { dataKindOf } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
 import { ContainerCluster } from "@sagong/orchestrator/in-container";
 import type { CommandContext } from "@sagong/orchestrator/parts";
-import type { ProjectSelection } from "../../project/load-project.js";
-import { OWN_LABEL } from "../../project/project-apps.js";
-import { readProject } from "../../project/project-records.js";
-import { endProjectProcess } from "../projects/project-process.js";
-import { withProjectSession } from "../projects/project-session.js";
+import type { ProjectSelection } from "../../project/load-project.ts";
+import { OWN_LABEL } from "../../project/project-apps.ts";
+import { readProject } from "../../project/project-records.ts";
+import { endProjectProcess } from "../projects/project-process.ts";
+import { withProjectSession } from "../projects/project-session.ts";
 import {
   prepareClusterOpener,
   isClusterRunning,
   leaveCluster,
-} from "../projects/shared-cluster.js";
-import { removeApp } from "../remove-app.js";
-import { removeAnonymousVolumes, removeVolumes } from "./remove-volumes.js";
+} from "../projects/shared-cluster.ts";
+import { removeApp } from "../remove-app.ts";
+import { removeAnonymousVolumes, removeVolumes } from "./remove-volumes.ts";
 
 export async function down(
   choice: ProjectSelection,

@@ -22,7 +22,7 @@ import {
 import { dirname, join, relative } from "node:path";
 import { hasCode } from "@sagong/base";
 import { removeTreeSync } from "@sagong/base/real";
-import { ifPresent } from "./if-present.js";
+import { ifPresent } from "./if-present.ts";
 
 const PART_BYTES = 64 * 1024;
 

@@ -4,10 +4,10 @@
  */
 import { join, relative } from "node:path";
 import type { WatchRule, Workload } from "@sagong/compose";
-import { dockerfilePath, ignoredPatterns, ignoreFiles } from "../../project/build/build-files.js";
-import { FilePatterns } from "../../project/build/file-patterns.js";
-import { isFile } from "./prepare-shared-folders.js";
-import { isWithin } from "./sync-or-rebuild.js";
+import { dockerfilePath, ignoredPatterns, ignoreFiles } from "../../project/build/build-files.ts";
+import { FilePatterns } from "../../project/build/file-patterns.ts";
+import { isFile } from "./prepare-shared-folders.ts";
+import { isWithin } from "./sync-or-rebuild.ts";
 
 /** Patterns for version control, installed packages and temporary files of editors. */
 export const ALWAYS_IGNORED: readonly string[] = [

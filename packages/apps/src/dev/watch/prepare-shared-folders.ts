@@ -23,8 +23,8 @@ import {
   unpackImage,
 } from "@sagong/node/images";
 import { removeFolder } from "@sagong/orchestrator/parts";
-import { copyPath, type StagedFiles, stagedPath } from "./copy-path.js";
-import { ifPresent } from "./if-present.js";
+import { copyPath, type StagedFiles, stagedPath } from "./copy-path.ts";
+import { ifPresent } from "./if-present.ts";
 
 export interface StagingContext {
   readonly store: ImageStore;

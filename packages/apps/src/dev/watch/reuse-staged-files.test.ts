@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { recordStagedFiles, reuseUnchangedFiles } from "./reuse-staged-files.js";
+import { recordStagedFiles, reuseUnchangedFiles } from "./reuse-staged-files.ts";
 
 it.each([
   ["nothing has changed", "key", false, ["2", "staged.json"]],

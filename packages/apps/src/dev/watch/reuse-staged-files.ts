@@ -17,13 +17,13 @@ import { hasCode } from "@sagong/base";
 import type { Workload } from "@sagong/compose";
 import type { NamedImage } from "@sagong/node/images";
 import { removeFolder } from "@sagong/orchestrator/parts";
-import { FilePatterns } from "../../project/build/file-patterns.js";
-import { digestOfStats, scanContext } from "../../project/build/scan-context.js";
-import type { StagedFiles } from "./copy-path.js";
-import { ifPresent } from "./if-present.js";
-import { isFile } from "./prepare-shared-folders.js";
-import { rulesOf } from "./sync-or-rebuild.js";
-import { initialPaths } from "./watch-rules.js";
+import { FilePatterns } from "../../project/build/file-patterns.ts";
+import { digestOfStats, scanContext } from "../../project/build/scan-context.ts";
+import type { StagedFiles } from "./copy-path.ts";
+import { ifPresent } from "./if-present.ts";
+import { isFile } from "./prepare-shared-folders.ts";
+import { rulesOf } from "./sync-or-rebuild.ts";
+import { initialPaths } from "./watch-rules.ts";
 
 interface StagingRecord {
   readonly key: string;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { effectOf } from "./sync-or-rebuild.js";
+import { effectOf } from "./sync-or-rebuild.ts";
 
 it.each([
   ["sync", { isCopied: true, next: undefined }],

@@ -4,8 +4,8 @@
  */
 import { relative } from "node:path";
 import { type Build, isRemoteContext, type WatchRule, type Workload } from "@sagong/compose";
-import { dockerfilePath } from "../../project/build/build-files.js";
-import { isFile, mountedPaths } from "./prepare-shared-folders.js";
+import { dockerfilePath } from "../../project/build/build-files.ts";
+import { isFile, mountedPaths } from "./prepare-shared-folders.ts";
 
 export interface ChangeEffect {
   /** Whether the file is copied into the running containers. */

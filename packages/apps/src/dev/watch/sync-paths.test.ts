@@ -19,8 +19,8 @@ import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promi
 import { realClock } from "@sagong/base/real";
 import * as fc from "fast-check";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
-import { syncPaths } from "./sync-paths.js";
-import { watchPath } from "./watch-path.js";
+import { syncPaths } from "./sync-paths.ts";
+import { watchPath } from "./watch-path.ts";
 
 let dir = "";
 beforeEach(() => {

@@ -4,8 +4,8 @@ import { join, relative } from "node:path";
 import { errorText } from "@sagong/base";
 import { removeTreeSync } from "@sagong/base/real";
 import type { WatchRule } from "@sagong/compose";
-import { copyPath, type StagedFiles, stagedPath } from "./copy-path.js";
-import { ifPresent } from "./if-present.js";
+import { copyPath, type StagedFiles, stagedPath } from "./copy-path.ts";
+import { ifPresent } from "./if-present.ts";
 
 export interface SyncResult {
   /**

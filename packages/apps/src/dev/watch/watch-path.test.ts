@@ -12,7 +12,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { type EndWatch, watchPath } from "./watch-path.js";
+import { type EndWatch, watchPath } from "./watch-path.ts";
 
 let dir: string;
 let watches: EndWatch[];

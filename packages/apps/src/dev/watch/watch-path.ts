@@ -9,7 +9,7 @@
 import { type FSWatcher, lstatSync, readdirSync, realpathSync, statSync, watch } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { type Clock, errorText, hasCode, type Timer } from "@sagong/base";
-import { ifPresent } from "./if-present.js";
+import { ifPresent } from "./if-present.ts";
 
 /** A save is often several changes: an editor writes a new file, then renames it. */
 const TOGETHER_MS = 15;

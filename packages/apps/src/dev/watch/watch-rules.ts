@@ -6,11 +6,11 @@ import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Clock } from "@sagong/base";
 import type { WatchRule, Workload } from "@sagong/compose";
-import { FilePatterns } from "../../project/build/file-patterns.js";
-import { ALWAYS_IGNORED, ruleFilter } from "./ignored-files.js";
-import { isFile, mountedPaths } from "./prepare-shared-folders.js";
-import { rulesOf } from "./sync-or-rebuild.js";
-import { type EndWatch, watchPath } from "./watch-path.js";
+import { FilePatterns } from "../../project/build/file-patterns.ts";
+import { ALWAYS_IGNORED, ruleFilter } from "./ignored-files.ts";
+import { isFile, mountedPaths } from "./prepare-shared-folders.ts";
+import { rulesOf } from "./sync-or-rebuild.ts";
+import { type EndWatch, watchPath } from "./watch-path.ts";
 
 export interface FileChange {
   readonly workload: Workload;

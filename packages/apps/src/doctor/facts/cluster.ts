@@ -5,8 +5,8 @@ import type { Node } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import type { ClusterFacts, DoctorTarget, NodeCheck } from "@sagong/insight/doctor";
 import type { WaitDependencies } from "@sagong/orchestrator/parts";
-import { requestPodCheck, readFromCluster } from "../cluster-api.js";
-import { firstNodeName } from "../target.js";
+import { requestPodCheck, readFromCluster } from "../cluster-api.ts";
+import { firstNodeName } from "../target.ts";
 
 const API_LIMIT_MS = 5_000;
 const CHECKED_NODES_MAX = 10;

@@ -32,7 +32,7 @@ import {
   userNamespacePrefix,
   parseVersion,
 } from "@sagong/node/runtime";
-import { nearestExistingPath } from "./machine.js";
+import { nearestExistingPath } from "./machine.ts";
 
 const VERSION_LIMIT_MS = 5_000;
 const TRIAL_LIMIT_MS = 30_000;

@@ -5,7 +5,7 @@ import { dirname } from "node:path";
 import { hasCode } from "@sagong/base";
 import { diskSpace } from "@sagong/base/real";
 import type { DiskFacts } from "@sagong/insight/doctor";
-import { nearestExistingPath } from "./machine.js";
+import { nearestExistingPath } from "./machine.ts";
 
 export async function readDiskFacts(dataDir: string): Promise<DiskFacts> {
   const folder = nearestExistingPath(dataDir);

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { baseImages, hasBindMounts, isSameImage } from "./base-images.js";
+import { baseImages, hasBindMounts, isSameImage } from "./base-images.ts";
 
 const BUILD = {
   args: [{ name: "TAG", value: "22", isSecret: false }],

@@ -5,9 +5,9 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { familiarName, ImageStore, withFolderLock } from "@sagong/node/images";
-import { digestOf } from "./build-inputs.js";
-import type { BuildContext } from "./run-build.js";
-import { fullName } from "./run-builder.js";
+import { digestOf } from "./build-inputs.ts";
+import type { BuildContext } from "./run-build.ts";
+import { fullName } from "./run-builder.ts";
 
 export interface LockContext extends BuildContext {
   readonly storeFolder: string;

@@ -5,8 +5,8 @@ import { realClock } from "@sagong/base/real";
 import { CLUSTER_FOLDER, EXIT_FAILURE, EXIT_OK, type Io } from "@sagong/base/terminal";
 import type { Workload } from "@sagong/compose";
 import { familiarName, shortDigest } from "@sagong/node/images";
-import { BuildError } from "./run-build.js";
-import { ServiceBuilds } from "./service-builds.js";
+import { BuildError } from "./run-build.ts";
+import { ServiceBuilds } from "./service-builds.ts";
 
 /** Resolves with the exit code of the first builder that fails. Standard output stays empty. */
 export async function buildAll(workloads: readonly Workload[], io: Io): Promise<number> {

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { CREDENTIAL_FOLDERS } from "@sagong/base/terminal";
 import { type Build, isRemoteContext } from "@sagong/compose";
-import { patternLines } from "./file-patterns.js";
+import { patternLines } from "./file-patterns.ts";
 
 type BuildFiles = Pick<Build, "context" | "dockerfile" | "dockerfileText">;
 

@@ -8,18 +8,18 @@ import type { Clock } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { isRemoteContext } from "@sagong/compose";
 import type { NamedImage } from "@sagong/node/images";
-import { IMAGE_CONTEXT, isSameImage } from "./base-images.js";
-import { credentialPatterns, ignoredPatterns } from "./build-files.js";
-import { FilePatterns } from "./file-patterns.js";
-import { parseGitContext, readGitVersion } from "./git-context.js";
-import { type PlannedBuild, settingsText } from "./plan-builds.js";
+import { IMAGE_CONTEXT, isSameImage } from "./base-images.ts";
+import { credentialPatterns, ignoredPatterns } from "./build-files.ts";
+import { FilePatterns } from "./file-patterns.ts";
+import { parseGitContext, readGitVersion } from "./git-context.ts";
+import { type PlannedBuild, settingsText } from "./plan-builds.ts";
 import {
   type ContextFile,
   digestOfContent,
   digestOfStats,
   lastChangeMs,
   scanContext,
-} from "./scan-context.js";
+} from "./scan-context.ts";
 
 export interface BuildInputs {
   /** Digest of the settings, the Dockerfile and the commits of remote contexts. */

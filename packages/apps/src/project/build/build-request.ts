@@ -1,7 +1,7 @@
 /** Translates the build of a service into a request for one builder. Pure. */
 import type { Build } from "@sagong/compose";
-import { hasBindMounts, IMAGE_CONTEXT } from "./base-images.js";
-import type { BuilderName, BuildRequest } from "./builders.js";
+import { hasBindMounts, IMAGE_CONTEXT } from "./base-images.ts";
+import type { BuilderName, BuildRequest } from "./builders.ts";
 
 export interface BuilderTraits {
   readonly builder: BuilderName;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { FilePatterns, patternLines } from "./file-patterns.js";
+import { FilePatterns, patternLines } from "./file-patterns.ts";
 
 describe("FilePatterns", () => {
   it.each([

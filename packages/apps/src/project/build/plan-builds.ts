@@ -1,6 +1,6 @@
 /** Decides which builds the services of a project need, and in which order. Pure. */
 import type { Build, ServiceBuild, Workload } from "@sagong/compose";
-import { baseImages, type BaseImages, isSameImage } from "./base-images.js";
+import { baseImages, type BaseImages, isSameImage } from "./base-images.ts";
 
 /** One run of the builder, for all services with the same settings. */
 export interface PlannedBuild {

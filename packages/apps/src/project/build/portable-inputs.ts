@@ -3,9 +3,9 @@
  * Builds are not reproducible, so only this digest shows that two images have the same sources. Pure.
  */
 import { type Build, isRemoteContext } from "@sagong/compose";
-import { addsDownloads, IMAGE_CONTEXT, isSameImage } from "./base-images.js";
-import { type BuilderImage, digestOf, idsOf, INPUTS_VERSION } from "./build-inputs.js";
-import { type PlannedBuild, settingsText } from "./plan-builds.js";
+import { addsDownloads, IMAGE_CONTEXT, isSameImage } from "./base-images.ts";
+import { type BuilderImage, digestOf, idsOf, INPUTS_VERSION } from "./build-inputs.ts";
+import { type PlannedBuild, settingsText } from "./plan-builds.ts";
 
 /** The inputs of a build, apart from the settings and the Dockerfile. */
 export interface BuildSources {

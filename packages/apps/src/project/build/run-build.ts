@@ -7,14 +7,14 @@ import { errStyleOf, EXIT_FAILURE, type Io, withTerminal } from "@sagong/base/te
 import { CommandError } from "@sagong/client/session";
 import { type Build, isRemoteContext } from "@sagong/compose";
 import type { ImageStore, NamedImage } from "@sagong/node/images";
-import { hasBindMounts } from "./base-images.js";
-import { dockerfilePath, ignoredPatterns, readDockerfile, readPatterns } from "./build-files.js";
-import { BuildOutput } from "./build-output.js";
-import { buildFlags, type BuilderTraits, ignoredKeys } from "./build-request.js";
-import { checkOut, parseGitContext } from "./git-context.js";
-import type { PlannedBuild } from "./plan-builds.js";
-import { builderEnvironment, findBuilder, runBuilder, withBuildFolder } from "./run-builder.js";
-import { withoutCredentials } from "./without-credentials.js";
+import { hasBindMounts } from "./base-images.ts";
+import { dockerfilePath, ignoredPatterns, readDockerfile, readPatterns } from "./build-files.ts";
+import { BuildOutput } from "./build-output.ts";
+import { buildFlags, type BuilderTraits, ignoredKeys } from "./build-request.ts";
+import { checkOut, parseGitContext } from "./git-context.ts";
+import type { PlannedBuild } from "./plan-builds.ts";
+import { builderEnvironment, findBuilder, runBuilder, withBuildFolder } from "./run-builder.ts";
+import { withoutCredentials } from "./without-credentials.ts";
 
 export interface BuildContext {
   readonly io: Io;

@@ -15,9 +15,9 @@ import {
   parseImageReference,
   referenceText,
 } from "@sagong/node/images";
-import { buildArguments, type BuilderName, BUILDERS, type BuildRequest } from "./builders.js";
-import { shortNameSettings } from "./short-names.js";
-import { sharedNetworkNotice, stepIsolation } from "./step-isolation.js";
+import { buildArguments, type BuilderName, BUILDERS, type BuildRequest } from "./builders.ts";
+import { shortNameSettings } from "./short-names.ts";
+import { sharedNetworkNotice, stepIsolation } from "./step-isolation.ts";
 
 const READ_BYTES = 1024 * 1024;
 const UNTAG_MS_MAX = 30_000;

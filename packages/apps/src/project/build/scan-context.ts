@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { type BigIntStats, createReadStream, lstatSync, readdirSync } from "node:fs";
 import { readFile, readlink } from "node:fs/promises";
 import { join } from "node:path";
-import type { FilePatterns } from "./file-patterns.js";
+import type { FilePatterns } from "./file-patterns.ts";
 
 export interface ContextFile {
   readonly path: string;

@@ -3,14 +3,14 @@ import { availableParallelism } from "node:os";
 import { runForOutput } from "@sagong/client/session";
 import type { Workload } from "@sagong/compose";
 import { defaultStoreFolder, ImageStore, type NamedImage } from "@sagong/node/images";
-import { BaseNamesLock } from "./base-names-lock.js";
-import { readDockerfile } from "./build-files.js";
-import type { BuilderImage } from "./build-inputs.js";
-import { BUILDERS } from "./builders.js";
-import { findNeededBuilds, planBuilds, type PlannedBuild } from "./plan-builds.js";
-import { type BuildContext, BuildError } from "./run-build.js";
-import { findBuilder, fullName } from "./run-builder.js";
-import { type UpdateContext, type UpdatedImage, updateImage } from "./update-image.js";
+import { BaseNamesLock } from "./base-names-lock.ts";
+import { readDockerfile } from "./build-files.ts";
+import type { BuilderImage } from "./build-inputs.ts";
+import { BUILDERS } from "./builders.ts";
+import { findNeededBuilds, planBuilds, type PlannedBuild } from "./plan-builds.ts";
+import { type BuildContext, BuildError } from "./run-build.ts";
+import { findBuilder, fullName } from "./run-builder.ts";
+import { type UpdateContext, type UpdatedImage, updateImage } from "./update-image.ts";
 
 export interface ServiceBuildsOptions extends BuildContext {
   /** Whether images are built even without a change. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { withDockerHub } from "./short-names.js";
+import { withDockerHub } from "./short-names.ts";
 
 const HUB = 'unqualified-search-registries = ["docker.io"]\n';
 const MIRROR = '\n[[registry]]\nprefix = "docker.io"\nlocation = "mirror.example.com"\n';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { sharedNetworkNotice, stepIsolation } from "./step-isolation.js";
+import { sharedNetworkNotice, stepIsolation } from "./step-isolation.ts";
 
 describe("stepIsolation()", () => {
   it("changes the isolation only if crun cannot run", () => {

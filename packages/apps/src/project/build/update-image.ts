@@ -1,7 +1,7 @@
 /** Builds the image of a planned build, unless the store has one with the same inputs. */
 import { errorText } from "@sagong/base";
 import type { ImageStore, NamedImage } from "@sagong/node/images";
-import { ignoredPatterns } from "./build-files.js";
+import { ignoredPatterns } from "./build-files.ts";
 import {
   type BuilderImage,
   type BuildInputs,
@@ -14,11 +14,11 @@ import {
   readInputs,
   recordOf,
   withRecord,
-} from "./build-inputs.js";
-import type { PlannedBuild } from "./plan-builds.js";
-import { type BuildSources, portableInputs } from "./portable-inputs.js";
-import { type BuildContext, runBuild } from "./run-build.js";
-import { fullName } from "./run-builder.js";
+} from "./build-inputs.ts";
+import type { PlannedBuild } from "./plan-builds.ts";
+import { type BuildSources, portableInputs } from "./portable-inputs.ts";
+import { type BuildContext, runBuild } from "./run-build.ts";
+import { fullName } from "./run-builder.ts";
 
 export interface UpdateContext extends BuildContext {
   readonly store: ImageStore;

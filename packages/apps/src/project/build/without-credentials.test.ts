@@ -12,8 +12,8 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { diskFiles } from "../disk-files.js";
-import { withoutCredentials } from "./without-credentials.js";
+import { diskFiles } from "../disk-files.ts";
+import { withoutCredentials } from "./without-credentials.ts";
 
 const { signal } = new AbortController();
 

@@ -10,9 +10,9 @@ import { constants, type Dirent, readdirSync, statSync } from "node:fs";
 import { chmod, copyFile, lutimes, mkdir, readlink, symlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { hasCode } from "@sagong/base";
-import { credentialPatterns } from "./build-files.js";
-import { FilePatterns } from "./file-patterns.js";
-import { type ContextFile, scanContext } from "./scan-context.js";
+import { credentialPatterns } from "./build-files.ts";
+import { FilePatterns } from "./file-patterns.ts";
+import { type ContextFile, scanContext } from "./scan-context.ts";
 
 export interface CopyOptions {
   /** Path for the copy. The caller removes it. */

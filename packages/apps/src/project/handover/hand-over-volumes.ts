@@ -13,11 +13,11 @@ import {
 } from "@sagong/api";
 import { delay } from "@sagong/base";
 import { CommandError, type Session } from "@sagong/client/session";
-import { applyPlan, type PlanWriter } from "../apply-plan.js";
-import { objectName, podTemplateOf } from "../object-kinds.js";
-import type { PlanStep } from "../plan-project.js";
-import { type Handover, planHandover } from "./plan-handover.js";
-import { writtenPlaces } from "./written-places.js";
+import { applyPlan, type PlanWriter } from "../apply-plan.ts";
+import { objectName, podTemplateOf } from "../object-kinds.ts";
+import type { PlanStep } from "../plan-project.ts";
+import { type Handover, planHandover } from "./plan-handover.ts";
+import { writtenPlaces } from "./written-places.ts";
 
 export interface HandoverContext {
   readonly session: Session;

@@ -1,7 +1,7 @@
 import type { KubeObject } from "@sagong/api";
 import { expect, it } from "vitest";
-import { ONE_OFF_LABEL } from "../project-apps.js";
-import { type Handover, planHandover } from "./plan-handover.js";
+import { ONE_OFF_LABEL } from "../project-apps.ts";
+import { type Handover, planHandover } from "./plan-handover.ts";
 
 const CLAIM = { persistentVolumeClaim: { claimName: "data-db-0" } };
 const folder = (path: string) => ({ volume: { hostPath: { path } } });

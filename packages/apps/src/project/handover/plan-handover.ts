@@ -13,10 +13,10 @@ import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import { deletesClaims, lastApplied } from "@sagong/client/objects";
-import { claimRetentionOf, isWorkload, objectId, podTemplateOf } from "../object-kinds.js";
-import type { PlanStep } from "../plan-project.js";
-import { ONE_OFF_LABEL } from "../project-apps.js";
-import { writtenPlaces } from "./written-places.js";
+import { claimRetentionOf, isWorkload, objectId, podTemplateOf } from "../object-kinds.ts";
+import type { PlanStep } from "../plan-project.ts";
+import { ONE_OFF_LABEL } from "../project-apps.ts";
+import { writtenPlaces } from "./written-places.ts";
 
 export interface Handover {
   /** All objects of the next version. */

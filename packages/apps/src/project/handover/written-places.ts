@@ -1,7 +1,7 @@
 /** Finds the storage that a workload writes to, and that outlasts its pods. Pure. */
 import type { KubeObject } from "@sagong/api";
 import type { Volume, VolumeMount } from "@sagong/api/gen/core-v1";
-import { podTemplateOf, templateClaimNames } from "../object-kinds.js";
+import { podTemplateOf, templateClaimNames } from "../object-kinds.ts";
 
 /**
  * Returns paths such as `claim/shop/data/` and `host/srv/db/`. A place begins with each place that

@@ -4,9 +4,9 @@ import { type IncomingMessage, request } from "node:http";
 import { connect, isIP, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { hostAndPort, untilAborted } from "@sagong/base";
-import { CONNECT_OPTIONS } from "./connect-options.js";
-import { type OutgoingSettings, proxyCredentials } from "./outgoing-settings.js";
-import { addressOf, type HostAddress, isSocksProxy } from "./proxy-choice.js";
+import { CONNECT_OPTIONS } from "./connect-options.ts";
+import { type OutgoingSettings, proxyCredentials } from "./outgoing-settings.ts";
+import { addressOf, type HostAddress, isSocksProxy } from "./proxy-choice.ts";
 
 export interface TunnelOptions {
   readonly settings: OutgoingSettings;
@@ -57,7 +57,7 @@ async function requestByHttp(socket: Socket, proxy: URL, target: HostAddress): P
 
 async function requestBySocks(socket: Socket, proxy: URL, target: HostAddress): Promise<void> {
   await once(socket, "connect");
-  const { SocksClient } = await import("./socks-client.js"); // Few proxies need it.
+  const { SocksClient } = await import("./socks-client.ts"); // Few proxies need it.
   const userId = decodeURIComponent(proxy.username);
   const password = decodeURIComponent(proxy.password);
   await SocksClient.createConnection({

@@ -5,11 +5,11 @@
 import { Agent, type AgentOptions, type RequestOptions } from "node:https";
 import type { Duplex } from "node:stream";
 import type { ConnectionOptions } from "node:tls";
-import { CONNECT_OPTIONS } from "./connect-options.js";
-import { openProxyTunnel } from "./open-proxy-tunnel.js";
-import { type OutgoingSettings, outgoingSettings } from "./outgoing-settings.js";
-import { addressOf } from "./proxy-choice.js";
-import { startTls } from "./start-tls.js";
+import { CONNECT_OPTIONS } from "./connect-options.ts";
+import { openProxyTunnel } from "./open-proxy-tunnel.ts";
+import { type OutgoingSettings, outgoingSettings } from "./outgoing-settings.ts";
+import { addressOf } from "./proxy-choice.ts";
+import { startTls } from "./start-tls.ts";
 
 type OnConnection = (error: Error | null, stream: Duplex) => void;
 

@@ -3,14 +3,14 @@
  * proxies. They are read when the first request needs them.
  */
 import { type ConnectionOptions, createSecureContext, type SecureContext } from "node:tls";
-import { trustOptions } from "../trust-options.js";
+import { trustOptions } from "../trust-options.ts";
 import {
   type Environment,
   createProxySelector,
   isSocksProxy,
   type ProxyChoice,
-} from "./proxy-choice.js";
-import { readAuthorities } from "./system-authorities.js";
+} from "./proxy-choice.ts";
+import { readAuthorities } from "./system-authorities.ts";
 
 /** The options that decide which servers are trusted. */
 type Trust = Pick<

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { createProxySelector } from "./proxy-choice.js";
+import { createProxySelector } from "./proxy-choice.ts";
 
 const PROXIES = { HTTP_PROXY: "plain:3128", HTTPS_PROXY: "http://secure" };
 

@@ -6,8 +6,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import * as tls from "node:tls";
-import { IS_LINUX } from "../platform/platform.js";
-import type { Environment } from "./proxy-choice.js";
+import { IS_LINUX } from "../platform/platform.ts";
+import type { Environment } from "./proxy-choice.ts";
 
 /** Files in which Linux distributions collect all trusted certificates. */
 const BUNDLES: readonly string[] = [

@@ -4,8 +4,8 @@
  * whether its parents are still running.
  */
 import { execFileSync } from "node:child_process";
-import { IS_WINDOWS } from "./platform.js";
-import { signalProcess } from "./process-identity.js";
+import { IS_WINDOWS } from "./platform.ts";
+import { signalProcess } from "./process-identity.ts";
 
 const LOOK_MS = 500;
 

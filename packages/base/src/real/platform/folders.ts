@@ -2,7 +2,7 @@
 import { mkdir, open, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { hasCode } from "@sagong/base";
-import { IS_WINDOWS } from "./platform.js";
+import { IS_WINDOWS } from "./platform.ts";
 
 /**
  * Creates a folder and its missing parents. Each name is synced to its parent folder. Node's

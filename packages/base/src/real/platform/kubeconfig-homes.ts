@@ -1,4 +1,4 @@
-import { IS_WINDOWS } from "./platform.js";
+import { IS_WINDOWS } from "./platform.ts";
 
 /**
  * The folders in which kubectl looks for `.kube`, by the environment alone. Windows has three

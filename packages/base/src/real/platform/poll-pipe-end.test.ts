@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect, it, onTestFinished } from "vitest";
-import { realClock } from "../real-clock.js";
-import { pollPipeEnd } from "./poll-pipe-end.js";
+import { realClock } from "../real-clock.ts";
+import { pollPipeEnd } from "./poll-pipe-end.ts";
 
 it("pollPipeEnd() delivers late output, and ends a stream that gets no events with its last writer", async () => {
   const folder = mkdtempSync(join(tmpdir(), "sagong-pipe-"));

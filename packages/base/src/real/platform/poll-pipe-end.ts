@@ -1,7 +1,7 @@
 import { readSync } from "node:fs";
 import type { Readable } from "node:stream";
 import { type Clock, hasCode } from "@sagong/base";
-import { IS_MACOS } from "./platform.js";
+import { IS_MACOS } from "./platform.ts";
 
 const POLL_MS = 10;
 const CHUNK_BYTES = 64 * 1024;

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import type * as Identity from "./process-identity.js";
-import { signalProcess } from "./process-identity.js";
+import type * as Identity from "./process-identity.ts";
+import { signalProcess } from "./process-identity.ts";
 
 describe("signalProcess()", () => {
   afterEach(() => vi.restoreAllMocks());
@@ -32,13 +32,13 @@ describe("isSameProcess() on a system without /proc", () => {
   let macos: typeof Identity;
   beforeEach(async () => {
     vi.resetModules();
-    vi.doMock("./platform.js", () => ({ IS_LINUX: false, IS_MACOS: true, IS_WINDOWS: false }));
+    vi.doMock("./platform.ts", () => ({ IS_LINUX: false, IS_MACOS: true, IS_WINDOWS: false }));
     // Node loads the built module by itself, without the mock.
-    macos = await vi.importActual("./process-identity.ts");
+    macos = await vi.importActual("./process-identity.ts?source");
     vi.stubEnv("TZ", "KST-9");
   });
   afterEach(() => {
-    vi.doUnmock("./platform.js");
+    vi.doUnmock("./platform.ts");
     vi.resetModules();
     vi.unstubAllEnvs();
   });

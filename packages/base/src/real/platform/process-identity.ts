@@ -7,9 +7,9 @@
 import { type ChildProcess, spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { hasCode } from "@sagong/base";
-import { envWithToolPath } from "../find-executable.js";
-import { IS_LINUX, IS_MACOS, IS_WINDOWS } from "./platform.js";
-import { hasPipe, openOwnPipe, sendStopRequest } from "./process-pipe.js";
+import { envWithToolPath } from "../find-executable.ts";
+import { IS_LINUX, IS_MACOS, IS_WINDOWS } from "./platform.ts";
+import { hasPipe, openOwnPipe, sendStopRequest } from "./process-pipe.ts";
 
 export interface ProcessIdentity {
   readonly pid: number;

@@ -6,8 +6,8 @@
 import { renameSync } from "node:fs";
 import { rename } from "node:fs/promises";
 import { delay, hasCode } from "@sagong/base";
-import { realClock } from "../real-clock.js";
-import { IS_WINDOWS } from "./platform.js";
+import { realClock } from "../real-clock.ts";
+import { IS_WINDOWS } from "./platform.ts";
 
 const RETRY_MS = 20;
 const RETRIES_MAX = IS_WINDOWS ? 100 : 0;

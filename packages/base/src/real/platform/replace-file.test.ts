@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { replaceFile, replaceFileDurably } from "./replace-file.js";
+import { replaceFile, replaceFileDurably } from "./replace-file.ts";
 
 let dir = "";
 beforeEach(() => {

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { type FileHandle, open, rm } from "node:fs/promises";
 import { dirname } from "node:path";
-import { syncFolder } from "./folders.js";
-import { renamePathSync, renamePath } from "./rename-path.js";
+import { syncFolder } from "./folders.ts";
+import { renamePathSync, renamePath } from "./rename-path.ts";
 
 /**
  * Replaces a file as a whole: other processes see either the old content or the new one. The content

@@ -6,7 +6,7 @@ import { readFile } from "node:fs/promises";
 import { isIPv4, type Socket } from "node:net";
 import { endianness } from "node:os";
 import { hasCode } from "@sagong/base";
-import { IS_LINUX } from "./platform.js";
+import { IS_LINUX } from "./platform.ts";
 
 /** The kernel writes a table page by page, and may skip a line while other sockets close. */
 const READS_MAX = 3;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { alignTabs, DESCRIBE_STYLE, TABLE_STYLE } from "./align-tabs.js";
+import { alignTabs, DESCRIBE_STYLE, TABLE_STYLE } from "./align-tabs.ts";
 
 describe("alignTabs()", () => {
   it("pads each column to its widest cell, except the last cell of a line", () => {

@@ -4,7 +4,7 @@
  * cell. Text after the last tab of a line belongs to no column. Pure.
  */
 import { escapeLine, escapeText } from "@sagong/base";
-import { type Style, visibleLength } from "./style.js";
+import { type Style, visibleLength } from "./style.ts";
 
 export interface TabStyle {
   /** Minimum width of a cell in characters, including padding. */

@@ -1,6 +1,6 @@
 /** Asks the user a question on the terminal. */
-import { aborted } from "./aborted.js";
-import type { Io } from "./io.js";
+import { aborted } from "./aborted.ts";
+import type { Io } from "./io.ts";
 
 export function canAsk({ terminal, isTerminal }: Io): boolean {
   return terminal !== undefined && isTerminal;

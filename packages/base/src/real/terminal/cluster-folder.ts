@@ -1,8 +1,8 @@
 import { basename, join, relative, resolve } from "node:path";
 import { quoteIfNeeded } from "@sagong/base";
-import { IS_WINDOWS } from "../platform/platform.js";
-import type { Io } from "./io.js";
-import { rewriteCommandHints } from "./typed-commands.js";
+import { IS_WINDOWS } from "../platform/platform.ts";
+import type { Io } from "./io.ts";
+import { rewriteCommandHints } from "./typed-commands.ts";
 
 /** Default data folder. It holds a whole cluster, or one machine's part of a cluster. */
 export const CLUSTER_FOLDER = "./.sagong";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { escapedOutput, EXEMPT, type EscapeExemption } from "./escaped-output.js";
+import { escapedOutput, EXEMPT, type EscapeExemption } from "./escaped-output.ts";
 
 const EXACT = "\u001b[31ma\u001b[0m\u001b[2J";
 const COLOURED = "\u001b[31ma\u001b[0m\\u001b[2J";

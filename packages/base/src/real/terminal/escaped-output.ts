@@ -3,7 +3,7 @@
  * escape sequences. JSON and YAML need no exemption: escapes do not change their meaning.
  */
 import { escapeKeepingColours, escapeText } from "@sagong/base";
-import { renderStyles, withoutStyles } from "./style.js";
+import { renderStyles, withoutStyles } from "./style.ts";
 
 type EscapeMode = "escaped" | "coloured" | "exact";
 

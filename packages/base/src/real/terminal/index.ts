@@ -1,5 +1,5 @@
 /** The input and output of a command. */
-export { aborted } from "./aborted.js";
+export { aborted } from "./aborted.ts";
 export {
   alignTabs,
   DESCRIBE_STYLE,
@@ -7,16 +7,16 @@ export {
   formatTable,
   type Row,
   TABLE_STYLE,
-} from "./align-tabs.js";
-export { askYesOrNo, canAsk } from "./ask-yes-or-no.js";
+} from "./align-tabs.ts";
+export { askYesOrNo, canAsk } from "./ask-yes-or-no.ts";
 export {
   CLUSTER_FOLDER,
   CREDENTIAL_FOLDERS,
   DEPLOY_FOLDER,
   sourceCommand,
   stopCommandText,
-} from "./cluster-folder.js";
-export { escapedOutput, type EscapeExemption, EXEMPT } from "./escaped-output.js";
+} from "./cluster-folder.ts";
+export { escapedOutput, type EscapeExemption, EXEMPT } from "./escaped-output.ts";
 export {
   type Command,
   EXIT_FAILURE,
@@ -26,13 +26,13 @@ export {
   EXIT_REMOVED,
   EXIT_USAGE,
   type Io,
-} from "./io.js";
-export { isTerminalFree } from "./is-terminal-free.js";
-export { isInstalled, waitForExit } from "./other-programs.js";
-export { printBug, printError, printHint } from "./print-error.js";
-export { processOutput } from "./process-output.js";
-export { exitOnRestart, isRestart, RESTART_VARIABLE, RestartRequest } from "./restart-request.js";
-export { type Activity, StatusLine, withActivity, withTerminal } from "./status-line.js";
+} from "./io.ts";
+export { isTerminalFree } from "./is-terminal-free.ts";
+export { isInstalled, waitForExit } from "./other-programs.ts";
+export { printBug, printError, printHint } from "./print-error.ts";
+export { processOutput } from "./process-output.ts";
+export { exitOnRestart, isRestart, RESTART_VARIABLE, RestartRequest } from "./restart-request.ts";
+export { type Activity, StatusLine, withActivity, withTerminal } from "./status-line.ts";
 export {
   COLOURED,
   errStyleOf,
@@ -43,6 +43,6 @@ export {
   styleOf,
   wantsColour,
   withoutStyles,
-} from "./style.js";
-export { rewriteCommandHints } from "./typed-commands.js";
-export { waitingTitle } from "./waiting-title.js";
+} from "./style.ts";
+export { rewriteCommandHints } from "./typed-commands.ts";
+export { waitingTitle } from "./waiting-title.ts";

@@ -2,9 +2,9 @@
  * The environment of a command. A command is `(args, io) => exit code` and uses neither `process`
  * nor the console, so that tests can run it and read its output.
  */
-import type { EscapeExemption } from "./escaped-output.js";
-import type { StatusLine } from "./status-line.js";
-import type { Style } from "./style.js";
+import type { EscapeExemption } from "./escaped-output.ts";
+import type { StatusLine } from "./status-line.ts";
+import type { Style } from "./style.ts";
 
 export interface Io {
   /** Command that starts this program again: node and the path of its script. */

@@ -1,8 +1,8 @@
 import type { ChildProcess } from "node:child_process";
 import { constants } from "node:os";
 import { delimiter } from "node:path";
-import { findExecutable } from "../find-executable.js";
-import type { Io } from "./io.js";
+import { findExecutable } from "../find-executable.ts";
+import type { Io } from "./io.ts";
 
 /** Shells add the signal's number to this exit code if a signal ended the program. */
 const BY_SIGNAL = 128;

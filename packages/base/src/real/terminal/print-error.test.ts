@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { printBug, printError, printHint } from "./print-error.js";
+import { printBug, printError, printHint } from "./print-error.ts";
 
 function capture(isErrTerminal: boolean, env = {}) {
   const texts: string[] = [];

@@ -1,10 +1,10 @@
 /** Prints errors and hints. A terminal gets one form for all commands; a pipe gets the plain message. */
 import { inspect } from "node:util";
 import { errorText } from "@sagong/base";
-import { type ErrorParts, errorParts } from "./error-parts.js";
-import type { Io } from "./io.js";
-import { errStyleOf } from "./style.js";
-import { rewriteCommandHints } from "./typed-commands.js";
+import { type ErrorParts, errorParts } from "./error-parts.ts";
+import type { Io } from "./io.ts";
+import { errStyleOf } from "./style.ts";
+import { rewriteCommandHints } from "./typed-commands.ts";
 
 type ErrorOutput = Pick<Io, "err" | "env" | "errStyle" | "isErrTerminal">;
 

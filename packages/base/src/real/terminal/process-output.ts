@@ -1,11 +1,11 @@
 /** Builds the input and output of `Io` from the streams of a process. Each stream decides for itself. */
 import { fstatSync } from "node:fs";
-import { backgroundClock } from "../real-clock.js";
-import { type EscapedOutput, escapedOutput } from "./escaped-output.js";
-import { isBackgroundJob } from "./foreground.js";
-import type { Io } from "./io.js";
-import { StatusLine } from "./status-line.js";
-import { COLOURED, PLAIN, type Style, wantsColour } from "./style.js";
+import { backgroundClock } from "../real-clock.ts";
+import { type EscapedOutput, escapedOutput } from "./escaped-output.ts";
+import { isBackgroundJob } from "./foreground.ts";
+import type { Io } from "./io.ts";
+import { StatusLine } from "./status-line.ts";
+import { COLOURED, PLAIN, type Style, wantsColour } from "./style.ts";
 
 type Streams = Pick<NodeJS.Process, "stdin" | "stdout" | "stderr" | "env">;
 type ProcessOutput = Omit<Io, "program" | "terminal" | "parent" | "signal">;

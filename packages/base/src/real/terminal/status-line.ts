@@ -3,7 +3,7 @@
  * any other output, and never drawn over a question or an unfinished line.
  */
 import { type Clock, escapeLine } from "@sagong/base";
-import { renderStyles, type Style, withoutStyles } from "./style.js";
+import { renderStyles, type Style, withoutStyles } from "./style.ts";
 
 /** Work that the status line shows. Of several, it shows the newest. */
 export interface Activity {

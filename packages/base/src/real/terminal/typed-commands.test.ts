@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { expect, it } from "vitest";
-import { rewriteCommandHints } from "./typed-commands.js";
+import { rewriteCommandHints } from "./typed-commands.ts";
 
 const PATH = `/missing/node_modules/.bin:${resolve("node_modules/.bin")}`;
 const TEXT = "sagong why pod/sagong -n sagong; node_modules/.bin/sagong get pods";

@@ -1,8 +1,8 @@
 import { closeSync, constants, mkdtempSync, openSync, rmSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { hasCode } from "../../error-code.js";
-import { IS_LINUX } from "../platform/platform.js";
+import { hasCode } from "../../error-code.ts";
+import { IS_LINUX } from "../platform/platform.ts";
 
 /** statfs(2). A tmpfs has no disk, only the page cache. */
 const TMPFS_MAGIC = 0x01021994;

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { expect, it } from "vitest";
-import { freePorts } from "./free-ports.js";
+import { freePorts } from "./free-ports.ts";
 
 /** First port that Linux gives to outgoing connections by default. */
 const FIRST_OUTGOING_PORT = 32_768;

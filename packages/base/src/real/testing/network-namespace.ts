@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_process";
 import { promisify } from "node:util";
-import { IS_LINUX } from "../platform/platform.js";
+import { IS_LINUX } from "../platform/platform.ts";
 
 const execute = promisify(execFile);
 

@@ -1,6 +1,6 @@
 /** Runs a command for tests, and returns its output and exit code. */
-import { escapedOutput } from "../terminal/escaped-output.js";
-import type { Command, Io } from "../terminal/io.js";
+import { escapedOutput } from "../terminal/escaped-output.ts";
+import type { Command, Io } from "../terminal/io.ts";
 
 export interface CommandResult {
   readonly code: number;

@@ -5,7 +5,7 @@
  */
 import { performance as nodePerformance } from "node:perf_hooks";
 import timers from "node:timers";
-import { rootClass } from "./root-class.js";
+import { rootClass } from "./root-class.ts";
 
 // Jest fakes only the globals of its sandbox, and leaves `node:timers` alone.
 export const setTimeout: typeof timers.setTimeout = original(timers, "setTimeout");

@@ -5,8 +5,8 @@
  */
 import type * as Http from "node:http";
 import { urlToHttpOptions } from "node:url";
-import { callerGlobal } from "../caller-global.js";
-import { rootClass } from "./root-class.js";
+import { callerGlobal } from "../caller-global.ts";
+import { rootClass } from "./root-class.ts";
 
 /** Returns a module like `node:net` or `node:tls`. */
 export function unmockSockets(module: { connect(...args: unknown[]): unknown }): object {

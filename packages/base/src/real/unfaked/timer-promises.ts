@@ -1,5 +1,5 @@
 /** Replaces `node:timers/promises` in the package. The bundler fails if code imports any other name. */
-import * as timers from "./globals.js";
+import * as timers from "./globals.ts";
 
 export function setImmediate(): Promise<void> {
   return new Promise((resolve) => timers.setImmediate(resolve));

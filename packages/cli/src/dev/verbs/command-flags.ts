@@ -1,7 +1,7 @@
 /** The flags that `exec` and `run` have in common. */
 import type { Io } from "@sagong/base/terminal";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
-import type { ProjectFlags } from "./project-flags.js";
+import type { ProjectFlags } from "./project-flags.ts";
 
 export interface CommandFlags extends ProjectFlags {
   readonly TTY: boolean;

@@ -5,7 +5,7 @@ import { assignVolumeFolder, mountedVolumes } from "@sagong/apps/dev";
 import { getOrCreateProject, loadProject, readProject, writeProject } from "@sagong/apps/project";
 import type { Io } from "@sagong/base/terminal";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { downVerb } from "./down.js";
+import { downVerb } from "./down.ts";
 
 let dir: string;
 let dataDir: string;

@@ -1,8 +1,8 @@
 /** `sagong dev down`: stops an app and removes its containers. */
 import { down, findRecord } from "@sagong/apps/dev";
 import { EXIT_OK, type Io } from "@sagong/base/terminal";
-import { createProgram } from "../../command-line.js";
-import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.js";
+import { createProgram } from "../../command-line.ts";
+import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.ts";
 
 interface Flags extends ProjectFlags {
   readonly volumes: boolean;

@@ -4,17 +4,17 @@ import { findContainer, type RunningProject } from "@sagong/apps/dev";
 import { errorText } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { InvalidArgumentError } from "commander";
-import { createProgram, parseWholeNumber } from "../../command-line.js";
-import { containerOutput, execWithInput } from "../../objects/exec.js";
+import { createProgram, parseWholeNumber } from "../../command-line.ts";
+import { containerOutput, execWithInput } from "../../objects/exec.ts";
 import {
   addCommandFlags,
   type CommandFlags,
   commandOf,
   hasTty,
   variablesOf,
-} from "./command-flags.js";
-import { parseAndRun } from "./project-flags.js";
-import { DEV, type VerbPlace } from "./verb-place.js";
+} from "./command-flags.ts";
+import { parseAndRun } from "./project-flags.ts";
+import { DEV, type VerbPlace } from "./verb-place.ts";
 
 interface Flags extends CommandFlags {
   readonly index: number;

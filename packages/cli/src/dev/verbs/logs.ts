@@ -2,9 +2,9 @@
 import { type LogOptions, showLogs } from "@sagong/apps/dev";
 import type { Io } from "@sagong/base/terminal";
 import { InvalidArgumentError } from "commander";
-import { createProgram } from "../../command-line.js";
-import { parseAndRun } from "./project-flags.js";
-import { DEV, type VerbPlace } from "./verb-place.js";
+import { createProgram } from "../../command-line.ts";
+import { parseAndRun } from "./project-flags.ts";
+import { DEV, type VerbPlace } from "./verb-place.ts";
 
 export function logsVerb(args: readonly string[], io: Io, place: VerbPlace = DEV): Promise<number> {
   const program = createProgram(`${place.command} logs`, io)

@@ -11,8 +11,8 @@ import {
 import { CommandError, errorLine, ExitCodeError } from "@sagong/client/session";
 import { type CommandContext, commandContext } from "@sagong/orchestrator/parts";
 import type { Command as Program } from "commander";
-import { clusterFolderOption, parseArguments } from "../../command-line.js";
-import { collectUnsplit } from "../../session/kubectl-flags.js";
+import { clusterFolderOption, parseArguments } from "../../command-line.ts";
+import { collectUnsplit } from "../../session/kubectl-flags.ts";
 
 export interface ProjectFlags {
   readonly dataDir: string;

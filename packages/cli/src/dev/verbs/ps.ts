@@ -12,9 +12,9 @@ import {
 } from "@sagong/apps/dev";
 import { EXIT_OK, type Io, rewriteCommandHints, styleOf } from "@sagong/base/terminal";
 import { Option, type Command as Program } from "commander";
-import { createProgram } from "../../command-line.js";
-import { reportFormatOption } from "../../report-format.js";
-import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.js";
+import { createProgram } from "../../command-line.ts";
+import { reportFormatOption } from "../../report-format.ts";
+import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.ts";
 
 /** Maximum wait for the ports. The process of the project may be suspended. */
 const ASK_LIMIT_MS = 10_000;

@@ -12,16 +12,16 @@ import { EXIT_FAILURE, type Io } from "@sagong/base/terminal";
 import { CommandError } from "@sagong/client/session";
 import { Remarks, shellWords } from "@sagong/compose";
 import type { Command as Program } from "commander";
-import { createProgram, parseDurationFlag } from "../../command-line.js";
-import { containerOutput, execWithInput } from "../../objects/exec.js";
+import { createProgram, parseDurationFlag } from "../../command-line.ts";
+import { containerOutput, execWithInput } from "../../objects/exec.ts";
 import {
   addCommandFlags,
   type CommandFlags,
   commandOf,
   hasTty,
   variablesOf,
-} from "./command-flags.js";
-import { addProjectFlags, projectChoice, parseAndRun } from "./project-flags.js";
+} from "./command-flags.ts";
+import { addProjectFlags, projectChoice, parseAndRun } from "./project-flags.ts";
 
 interface Flags extends CommandFlags {
   readonly rm: boolean;

@@ -14,8 +14,8 @@ import {
 import type { App } from "@sagong/apps/project";
 import { EXIT_OK, type Io, rewriteCommandHints } from "@sagong/base/terminal";
 import { CommandError, type Session } from "@sagong/client/session";
-import { createProgram } from "../../command-line.js";
-import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.js";
+import { createProgram } from "../../command-line.ts";
+import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.ts";
 
 interface Verb {
   readonly name: string;

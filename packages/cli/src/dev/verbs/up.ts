@@ -6,11 +6,11 @@ import type { HostProcessPolicy } from "@sagong/node/runtime";
 import type { ContainerFlags } from "@sagong/orchestrator/in-container";
 import { NETWORK_KINDS, type NetworkKind } from "@sagong/orchestrator/parts";
 import { type Command as Program, Option } from "commander";
-import { createProgram, parseDurationFlag, parseWholeNumber } from "../../command-line.js";
-import { hostProcessesOption } from "../../daemon/host-processes-flag.js";
-import { addContainerFlags } from "../../in-container/container-flags.js";
-import { collectCommaSeparated } from "../../session/kubectl-flags.js";
-import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.js";
+import { createProgram, parseDurationFlag, parseWholeNumber } from "../../command-line.ts";
+import { hostProcessesOption } from "../../daemon/host-processes-flag.ts";
+import { addContainerFlags } from "../../in-container/container-flags.ts";
+import { collectCommaSeparated } from "../../session/kubectl-flags.ts";
+import { addProjectFlags, projectChoice, type ProjectFlags, parseAndRun } from "./project-flags.ts";
 
 interface Flags extends ContainerFlags, ProjectFlags {
   readonly detach: boolean;

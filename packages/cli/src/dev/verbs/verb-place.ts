@@ -1,7 +1,7 @@
 import { type RunningProject, throwNotRunning, withRunningProject } from "@sagong/apps/dev";
 import type { CommandContext } from "@sagong/orchestrator/parts";
 import type { Command as Program } from "commander";
-import { addProjectFlags, projectChoice, type ProjectFlags } from "./project-flags.js";
+import { addProjectFlags, projectChoice, type ProjectFlags } from "./project-flags.ts";
 
 /** The place where a verb finds its project: this machine, or the servers. */
 export interface VerbPlace<Project = RunningProject> {

@@ -7,7 +7,7 @@ import { containersText, type OneOffOptions, oneOffPod } from "@sagong/apps/dev"
 import { defaultDataDir } from "@sagong/apps/project";
 import { Option } from "commander";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { splitVerb } from "./split-verb.js";
+import { splitVerb } from "./split-verb.ts";
 
 function folderWith(files: Readonly<Record<string, string>>): string {
   const dir = mkdtempSync(join(tmpdir(), "sagong-verbs-"));

@@ -4,7 +4,7 @@ import { request as requestHttps } from "node:https";
 import { errorText } from "@sagong/base";
 import { trustOptions } from "@sagong/base/real";
 import type { EtcdClientOptions } from "@sagong/kv/client";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { KV_EXIT, KvError } from "../kv-error.ts";
 
 const METRIC = /^process_resident_memory_bytes (\S+)$/m;
 const TIMEOUT_MS = 5_000;

@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { runWriteLoad, type WriteLoad } from "./write-load.js";
+import { runWriteLoad, type WriteLoad } from "./write-load.ts";
 
 const LOAD: WriteLoad = {
   prefix: "p/",

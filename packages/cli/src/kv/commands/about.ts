@@ -1,11 +1,11 @@
 /** `sagong kv version` and `completion`: information about the program itself. */
 import { ETCD_API_VERSION } from "@sagong/base";
 import type { Command as Program } from "commander";
-import { SHELLS } from "../../shells.js";
-import { KvError, refuseArguments } from "../kv-error.js";
-import { runProgram } from "../run-program.js";
-import type { WithSession } from "../session.js";
-import { addCommand } from "./add-command.js";
+import { SHELLS } from "../../shells.ts";
+import { KvError, refuseArguments } from "../kv-error.ts";
+import { runProgram } from "../run-program.ts";
+import type { WithSession } from "../session.ts";
+import { addCommand } from "./add-command.ts";
 
 export function addAboutCommands(program: Program, withSession: WithSession): void {
   addCommand(program, withSession, {

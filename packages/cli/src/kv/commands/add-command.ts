@@ -1,8 +1,8 @@
 /** Declares the commands of `sagong kv`, and checks the number of their arguments. */
 import type { Command as Program } from "commander";
-import { refuseArguments } from "../kv-error.js";
-import type { Session, WithSession } from "../session.js";
-import { makeCommandGroup } from "./group.js";
+import { refuseArguments } from "../kv-error.ts";
+import type { Session, WithSession } from "../session.ts";
+import { makeCommandGroup } from "./group.ts";
 
 export interface CommandSpec<Flags> {
   readonly name: string;

@@ -9,8 +9,8 @@ import {
   isEtcdError,
 } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import type { Session, WithSession } from "../session.js";
-import { addCommand, addGroup, expectWords } from "./add-command.js";
+import type { Session, WithSession } from "../session.ts";
+import { addCommand, addGroup, expectWords } from "./add-command.ts";
 
 const EXAMPLES: readonly string[] = [
   "user add root",

@@ -2,9 +2,9 @@
 import { stat } from "node:fs/promises";
 import { errorText, hasCode } from "@sagong/base";
 import type { SnapshotFile, StoreContents, Wanted } from "@sagong/kv/backup";
-import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
-import { parseSafeInteger } from "../text/integer.js";
-import { parseTimestampMs } from "../text/period.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
+import { parseSafeInteger } from "../text/integer.ts";
+import { parseTimestampMs } from "../text/period.ts";
 
 export interface SourceFlags {
   readonly skipHashCheck?: boolean;

@@ -2,10 +2,10 @@
 import { errorText } from "@sagong/base";
 import { RpcError } from "@sagong/rpc";
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
-import type { Session, WithSession } from "../session.js";
-import { parsePeriodMs } from "../text/period.js";
-import { addCommand, requireOneWord } from "./add-command.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
+import type { Session, WithSession } from "../session.ts";
+import { parsePeriodMs } from "../text/period.ts";
+import { addCommand, requireOneWord } from "./add-command.ts";
 
 interface BackupFlags {
   readonly keep: string;

@@ -3,12 +3,12 @@ import { setMaxListeners } from "node:events";
 import { encodeUtf8, quoteIfNeeded } from "@sagong/base";
 import { DefragmentRequest, MaintenanceService, type EtcdClient } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { residentMemory } from "../check/resident-memory.js";
-import { type LoadReport, runWriteLoad, type WriteLoad } from "../check/write-load.js";
-import { KV_EXIT, KvError } from "../kv-error.js";
-import { prefixRange } from "../requests/key-range.js";
-import type { Session, WithSession } from "../session.js";
-import { addCommand, addGroup } from "./add-command.js";
+import { residentMemory } from "../check/resident-memory.ts";
+import { type LoadReport, runWriteLoad, type WriteLoad } from "../check/write-load.ts";
+import { KV_EXIT, KvError } from "../kv-error.ts";
+import { prefixRange } from "../requests/key-range.ts";
+import type { Session, WithSession } from "../session.ts";
+import { addCommand, addGroup } from "./add-command.ts";
 
 type LoadName = "s" | "m" | "l" | "xl";
 

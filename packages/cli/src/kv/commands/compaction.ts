@@ -1,8 +1,8 @@
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError } from "../kv-error.js";
-import type { WithSession } from "../session.js";
-import { parseSafeInteger } from "../text/integer.js";
-import { requireOneWord } from "./add-command.js";
+import { KV_EXIT, KvError } from "../kv-error.ts";
+import type { WithSession } from "../session.ts";
+import { parseSafeInteger } from "../text/integer.ts";
+import { requireOneWord } from "./add-command.ts";
 
 export function addCompactionCommand(program: Program, withSession: WithSession): void {
   program

@@ -3,12 +3,12 @@ import { decodeUtf8, EMPTY_BYTES, encodeUtf8 } from "@sagong/base";
 import { aborted } from "@sagong/base/terminal";
 import { Queue, RangeResponse } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
-import { withQueueLock } from "../queue-place.js";
-import { runProgram } from "../run-program.js";
-import type { Session, WithSession } from "../session.js";
-import { parseIntegerFlag } from "../text/integer.js";
-import { addCommand } from "./add-command.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
+import { withQueueLock } from "../queue-place.ts";
+import { runProgram } from "../run-program.ts";
+import type { Session, WithSession } from "../session.ts";
+import { parseIntegerFlag } from "../text/integer.ts";
+import { addCommand } from "./add-command.ts";
 
 /** etcdctl's defaults in seconds. */
 const LOCK_TTL = 10;

@@ -1,7 +1,7 @@
 import { encodeUtf8 } from "@sagong/base";
 import type { Command as Program } from "commander";
-import { addDeleteFlags, type DeleteFlags, deleteRequest } from "../requests/delete-request.js";
-import type { WithSession } from "../session.js";
+import { addDeleteFlags, type DeleteFlags, deleteRequest } from "../requests/delete-request.ts";
+import type { WithSession } from "../session.ts";
 
 export function addDelCommand(program: Program, withSession: WithSession): void {
   addDeleteFlags(program.command("del"))

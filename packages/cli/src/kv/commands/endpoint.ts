@@ -6,14 +6,14 @@ import { RpcError, StatusCode } from "@sagong/rpc";
 import type { EtcdClient } from "@sagong/kv/client";
 import { encodeUtf8 } from "@sagong/base";
 import type { Command as Program } from "commander";
-import { errorMessage } from "../error-message.js";
-import { KV_EXIT, KvError } from "../kv-error.js";
-import { alarmName } from "../printers/enum-names.js";
-import type { EndpointHash, EndpointHealth, EndpointStatus } from "../printers/results.js";
-import type { Session, WithSession } from "../session.js";
-import { parseIntegerFlag } from "../text/integer.js";
-import { expectWords } from "./add-command.js";
-import { makeCommandGroup } from "./group.js";
+import { errorMessage } from "../error-message.ts";
+import { KV_EXIT, KvError } from "../kv-error.ts";
+import { alarmName } from "../printers/enum-names.ts";
+import type { EndpointHash, EndpointHealth, EndpointStatus } from "../printers/results.ts";
+import type { Session, WithSession } from "../session.ts";
+import { parseIntegerFlag } from "../text/integer.ts";
+import { expectWords } from "./add-command.ts";
+import { makeCommandGroup } from "./group.ts";
 
 export interface EndpointFlags {
   readonly cluster?: true;

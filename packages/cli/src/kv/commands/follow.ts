@@ -7,10 +7,10 @@ import { randomSeed } from "@sagong/base/real";
 import { FollowService, type FollowStatus } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
-import { runProgram } from "../run-program.js";
-import type { Session, WithSession } from "../session.js";
-import { addCommand, addGroup, expectWords } from "./add-command.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
+import { runProgram } from "../run-program.ts";
+import type { Session, WithSession } from "../session.ts";
+import { addCommand, addGroup, expectWords } from "./add-command.ts";
 
 const { methods } = FollowService;
 /** A comparison reads all data of both sides, so `--command-timeout` does not apply. */

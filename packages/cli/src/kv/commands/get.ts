@@ -1,8 +1,8 @@
 import { encodeUtf8 } from "@sagong/base";
 import type { Command as Program } from "commander";
-import { refuseArguments } from "../kv-error.js";
-import { addRangeFlags, type RangeFlags, rangeRequest } from "../requests/range-request.js";
-import type { WithSession } from "../session.js";
+import { refuseArguments } from "../kv-error.ts";
+import { addRangeFlags, type RangeFlags, rangeRequest } from "../requests/range-request.ts";
+import type { WithSession } from "../session.ts";
 
 export function addGetCommand(program: Program, withSession: WithSession): void {
   addRangeFlags(program.command("get"))

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { KV_EXIT, KvError } from "../kv-error.js";
-import { createProgram, parseProgram } from "../command-parser.js";
-import { makeCommandGroup } from "./group.js";
+import { KV_EXIT, KvError } from "../kv-error.ts";
+import { createProgram, parseProgram } from "../command-parser.ts";
+import { makeCommandGroup } from "./group.ts";
 
 const output = { out: () => {}, err: () => {}, columns: undefined };
 

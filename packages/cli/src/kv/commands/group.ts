@@ -1,6 +1,6 @@
 import type { Command as Program } from "commander";
-import { similarCommand } from "../../similar-command.js";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { similarCommand } from "../../similar-command.ts";
+import { KV_EXIT, KvError } from "../kv-error.ts";
 
 /** Makes `group` print its help without a command, and refuse unknown commands. */
 export function makeCommandGroup(group: Program, name: string): Program {

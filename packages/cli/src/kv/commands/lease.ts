@@ -2,12 +2,12 @@
 import { delay } from "@sagong/base";
 import type { LeaseKeepAliveResponse } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { errorMessage } from "../error-message.js";
-import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
-import type { Session, WithSession } from "../session.js";
-import { hexId, parseLeaseId, parseSafeInteger } from "../text/integer.js";
-import { requireOneWord } from "./add-command.js";
-import { makeCommandGroup } from "./group.js";
+import { errorMessage } from "../error-message.ts";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
+import type { Session, WithSession } from "../session.ts";
+import { hexId, parseLeaseId, parseSafeInteger } from "../text/integer.ts";
+import { requireOneWord } from "./add-command.ts";
+import { makeCommandGroup } from "./group.ts";
 
 /** Renewals per TTL, as in clientv3. */
 const RENEWALS_PER_TTL = 3;

@@ -9,12 +9,12 @@ import {
   MoveLeaderRequest,
 } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { errorMessage } from "../error-message.js";
-import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
-import type { Session, WithSession } from "../session.js";
-import { parseUint64Hex, unpaddedHex } from "../text/integer.js";
-import { addCommand, addGroup, expectWords, requireOneWord } from "./add-command.js";
-import { addClusterFlag, type EndpointFlags, endpointsOf } from "./endpoint.js";
+import { errorMessage } from "../error-message.ts";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
+import type { Session, WithSession } from "../session.ts";
+import { parseUint64Hex, unpaddedHex } from "../text/integer.ts";
+import { addCommand, addGroup, expectWords, requireOneWord } from "./add-command.ts";
+import { addClusterFlag, type EndpointFlags, endpointsOf } from "./endpoint.ts";
 
 const { methods } = MaintenanceService;
 

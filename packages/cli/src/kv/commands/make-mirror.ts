@@ -2,14 +2,14 @@
 import { delay, TaskGroup } from "@sagong/base";
 import { CompactedError } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { addDefaultTrueFlag } from "../global-flags.js";
-import { credentialsOf } from "../connection.js";
-import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
-import { mirror } from "../mirror.js";
-import { askPassword } from "../password-prompt.js";
-import type { Session, WithSession } from "../session.js";
-import { parseIntegerFlag } from "../text/integer.js";
-import { addCommand, expectWords } from "./add-command.js";
+import { addDefaultTrueFlag } from "../global-flags.ts";
+import { credentialsOf } from "../connection.ts";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
+import { mirror } from "../mirror.ts";
+import { askPassword } from "../password-prompt.ts";
+import type { Session, WithSession } from "../session.ts";
+import { parseIntegerFlag } from "../text/integer.ts";
+import { addCommand, expectWords } from "./add-command.ts";
 
 interface MirrorFlags {
   readonly prefix: string;

@@ -10,13 +10,13 @@ import {
   MemberUpdateRequest,
 } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { refuseArguments } from "../kv-error.js";
-import type { MemberChange } from "../printers/results.js";
-import { isSerializable } from "../requests/range-request.js";
-import type { Session, WithSession } from "../session.js";
-import { memberId } from "../text/integer.js";
-import { quote } from "../text/quote.js";
-import { addCommand, addGroup, expectWords, requireOneWord } from "./add-command.js";
+import { refuseArguments } from "../kv-error.ts";
+import type { MemberChange } from "../printers/results.ts";
+import { isSerializable } from "../requests/range-request.ts";
+import type { Session, WithSession } from "../session.ts";
+import { memberId } from "../text/integer.ts";
+import { quote } from "../text/quote.ts";
+import { addCommand, addGroup, expectWords, requireOneWord } from "./add-command.ts";
 
 const EXAMPLES: readonly string[] = [
   "member list -w table",

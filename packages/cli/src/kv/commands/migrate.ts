@@ -2,9 +2,9 @@
 import type { Command as Program } from "commander";
 import { errorText } from "@sagong/base";
 import { RpcError } from "@sagong/rpc";
-import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
-import { type CopyProgress, copyStore } from "../copy-store.js";
-import type { Session, WithSession } from "../session.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
+import { type CopyProgress, copyStore } from "../copy-store.ts";
+import type { Session, WithSession } from "../session.ts";
 
 const REPORT_MS = 2_000;
 

@@ -1,7 +1,7 @@
 import { encodeUtf8 } from "@sagong/base";
 import type { Command as Program } from "commander";
-import { addPutFlags, needsValue, type PutFlags, putRequest } from "../requests/put-request.js";
-import type { WithSession } from "../session.js";
+import { addPutFlags, needsValue, type PutFlags, putRequest } from "../requests/put-request.ts";
+import type { WithSession } from "../session.ts";
 
 export function addPutCommand(program: Program, withSession: WithSession): void {
   addPutFlags(program.command("put"))

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { revisionBumpText, restoreSummary } from "./restore-summary.js";
+import { revisionBumpText, restoreSummary } from "./restore-summary.ts";
 
 it("reports the same backup revision as the status command, and the revision bump separately", () => {
   const restored = { revision: 1_000_863, versions: 870 };

@@ -9,11 +9,11 @@ import { errorText, hasCode } from "@sagong/base";
 import type { StoreConfig } from "@sagong/kv";
 import type { RestoreResult, StoreContents } from "@sagong/kv/backup";
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
-import type { Session } from "../session.js";
-import { parseSafeInteger } from "../text/integer.js";
-import { type SourceFlags, parseRestorePoint, withBackupContents } from "./backup-source.js";
-import { revisionBumpText, restoreSummary } from "./restore-summary.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
+import type { Session } from "../session.ts";
+import { parseSafeInteger } from "../text/integer.ts";
+import { type SourceFlags, parseRestorePoint, withBackupContents } from "./backup-source.ts";
+import { revisionBumpText, restoreSummary } from "./restore-summary.ts";
 
 export interface RestoreFlags extends SourceFlags {
   readonly name: string;

@@ -12,11 +12,11 @@ import {
   PermissionType,
 } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { refuseArguments } from "../kv-error.js";
-import { isOpenEnd } from "../printers/simple-administration.js";
-import { type KeyRange, prefixRange } from "../requests/key-range.js";
-import type { Session, WithSession } from "../session.js";
-import { addCommand, addGroup, expectWords, requireOneWord } from "./add-command.js";
+import { refuseArguments } from "../kv-error.ts";
+import { isOpenEnd } from "../printers/simple-administration.ts";
+import { type KeyRange, prefixRange } from "../requests/key-range.ts";
+import type { Session, WithSession } from "../session.ts";
+import { addCommand, addGroup, expectWords, requireOneWord } from "./add-command.ts";
 
 const EXAMPLES: readonly string[] = [
   "role add reader",

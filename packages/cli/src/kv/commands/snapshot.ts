@@ -4,12 +4,12 @@
  */
 import { errorText, humanBytes } from "@sagong/base";
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
-import type { Session, WithSession } from "../session.js";
-import { requireOneWord } from "./add-command.js";
-import { isFolder, withFile } from "./backup-source.js";
-import { makeCommandGroup } from "./group.js";
-import { addRestoreFlags, restore, type RestoreFlags } from "./restore.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
+import type { Session, WithSession } from "../session.ts";
+import { requireOneWord } from "./add-command.ts";
+import { isFolder, withFile } from "./backup-source.ts";
+import { makeCommandGroup } from "./group.ts";
+import { addRestoreFlags, restore, type RestoreFlags } from "./restore.ts";
 
 /**
  * `hasEndpointsFlag` is true if the endpoints come from a flag, and false if they come from a

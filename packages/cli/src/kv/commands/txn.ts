@@ -1,7 +1,7 @@
 import type { Command as Program } from "commander";
-import { readTransaction } from "../grammar/read-transaction.js";
-import type { WithSession } from "../session.js";
-import { expectWords } from "./add-command.js";
+import { readTransaction } from "../grammar/read-transaction.ts";
+import type { WithSession } from "../session.ts";
+import { expectWords } from "./add-command.ts";
 
 interface TxnFlags {
   readonly interactive?: true;

@@ -11,12 +11,12 @@ import {
   AuthUserRevokeRoleRequest,
 } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { addDefaultTrueFlag } from "../global-flags.js";
-import { refuseArguments } from "../kv-error.js";
-import { askNewPassword } from "../password-prompt.js";
-import type { Session, WithSession } from "../session.js";
-import { byteStringText } from "../text/byte-string.js";
-import { addCommand, addGroup, expectWords, requireOneWord } from "./add-command.js";
+import { addDefaultTrueFlag } from "../global-flags.ts";
+import { refuseArguments } from "../kv-error.ts";
+import { askNewPassword } from "../password-prompt.ts";
+import type { Session, WithSession } from "../session.ts";
+import { byteStringText } from "../text/byte-string.ts";
+import { addCommand, addGroup, expectWords, requireOneWord } from "./add-command.ts";
 
 const EXAMPLES: readonly string[] = [
   "user add alice",

@@ -12,16 +12,16 @@ import {
 } from "@sagong/kv/client";
 import { RpcError } from "@sagong/rpc";
 import type { Command as Program } from "commander";
-import { normalizeArguments } from "../global-flags.js";
-import { errorMessage } from "../error-message.js";
-import { splitWords } from "../grammar/split-words.js";
-import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
-import { createProgram, parseProgram } from "../command-parser.js";
-import { addWatchFlags, type WatchFlags, watchRequest } from "../requests/watch-request.js";
-import type { Session, WithSession } from "../session.js";
-import { byteStringText, fromByteString } from "../text/byte-string.js";
-import { runProgram } from "../run-program.js";
-import { quote } from "../text/quote.js";
+import { normalizeArguments } from "../global-flags.ts";
+import { errorMessage } from "../error-message.ts";
+import { splitWords } from "../grammar/split-words.ts";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
+import { createProgram, parseProgram } from "../command-parser.ts";
+import { addWatchFlags, type WatchFlags, watchRequest } from "../requests/watch-request.ts";
+import type { Session, WithSession } from "../session.ts";
+import { byteStringText, fromByteString } from "../text/byte-string.ts";
+import { runProgram } from "../run-program.ts";
+import { quote } from "../text/quote.ts";
 
 export function addWatchCommand(
   program: Program,

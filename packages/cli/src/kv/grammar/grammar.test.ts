@@ -2,11 +2,11 @@ import { encodeUtf8 } from "@sagong/base";
 import { CompareResult, CompareTarget } from "@sagong/kv/client";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { KvError } from "../kv-error.js";
-import { parseCompare } from "./parse-compare.js";
-import { parseOperation } from "./parse-operation.js";
-import { readTransaction } from "./read-transaction.js";
-import { splitWords } from "./split-words.js";
+import { KvError } from "../kv-error.ts";
+import { parseCompare } from "./parse-compare.ts";
+import { parseOperation } from "./parse-operation.ts";
+import { readTransaction } from "./read-transaction.ts";
+import { splitWords } from "./split-words.ts";
 
 /** Exit code and message of the error that `action` throws. */
 function captureError(action: () => unknown): string {

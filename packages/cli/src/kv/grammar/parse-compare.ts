@@ -3,10 +3,10 @@
  * byte string. Errors are etcdctl's own messages, including the part that was parsed.
  */
 import { Compare, CompareResult, CompareTarget } from "@sagong/kv/client";
-import { throwInvalidInput } from "../kv-error.js";
-import { byteStringText, fromByteString } from "../text/byte-string.js";
-import { parseInt64, parseSafeInteger } from "../text/integer.js";
-import { quote, unquoteAt } from "../text/quote.js";
+import { throwInvalidInput } from "../kv-error.ts";
+import { byteStringText, fromByteString } from "../text/byte-string.ts";
+import { parseInt64, parseSafeInteger } from "../text/integer.ts";
+import { quote, unquoteAt } from "../text/quote.ts";
 
 /** Throws `KvError` if `line` is not a comparison. */
 export function parseCompare(line: string): Compare {

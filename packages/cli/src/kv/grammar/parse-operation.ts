@@ -1,13 +1,13 @@
 /** Parses one request of a transaction in etcdctl's syntax: `put key "a value"`. The input is a byte string. */
 import { DeleteRangeRequest, PutRequest, RangeRequest, type RequestOp } from "@sagong/kv/client";
-import { createProgram, parseProgram } from "../command-parser.js";
-import { normalizeArguments } from "../global-flags.js";
-import { KV_EXIT, KvError, throwInvalidInput } from "../kv-error.js";
-import { addDeleteFlags, type DeleteFlags, deleteRequest } from "../requests/delete-request.js";
-import { addPutFlags, type PutFlags, putRequest } from "../requests/put-request.js";
-import { addRangeFlags, type RangeFlags, rangeRequest } from "../requests/range-request.js";
-import { byteStringText, fromByteString } from "../text/byte-string.js";
-import { splitWords } from "./split-words.js";
+import { createProgram, parseProgram } from "../command-parser.ts";
+import { normalizeArguments } from "../global-flags.ts";
+import { KV_EXIT, KvError, throwInvalidInput } from "../kv-error.ts";
+import { addDeleteFlags, type DeleteFlags, deleteRequest } from "../requests/delete-request.ts";
+import { addPutFlags, type PutFlags, putRequest } from "../requests/put-request.ts";
+import { addRangeFlags, type RangeFlags, rangeRequest } from "../requests/range-request.ts";
+import { byteStringText, fromByteString } from "../text/byte-string.ts";
+import { splitWords } from "./split-words.ts";
 
 /** Throws `KvError` if `line` is not a get, put or del. */
 export function parseOperation(line: string): RequestOp {

@@ -3,9 +3,9 @@
  * empty line ends each part.
  */
 import { TxnRequest } from "@sagong/kv/client";
-import { KV_EXIT, KvError } from "../kv-error.js";
-import { parseCompare } from "./parse-compare.js";
-import { parseOperation } from "./parse-operation.js";
+import { KV_EXIT, KvError } from "../kv-error.ts";
+import { parseCompare } from "./parse-compare.ts";
+import { parseOperation } from "./parse-operation.ts";
 
 export interface TransactionSource {
   /** The next line as a byte string without its newline; undefined at the end of the input. */

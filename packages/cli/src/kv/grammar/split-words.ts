@@ -1,6 +1,6 @@
-import { KV_EXIT, KvError } from "../kv-error.js";
-import { byteStringText } from "../text/byte-string.js";
-import { unquoteAt } from "../text/quote.js";
+import { KV_EXIT, KvError } from "../kv-error.ts";
+import { byteStringText } from "../text/byte-string.ts";
+import { unquoteAt } from "../text/quote.ts";
 
 /**
  * Splits a line of a transaction or an interactive watch into words. The line is a byte string.

@@ -1,10 +1,10 @@
-import { KV_EXIT, KvError } from "../kv-error.js";
-import { FIELDS_PRINTER } from "./fields-printer.js";
-import { jsonPrinter } from "./json-printer.js";
-import { PROTOBUF_PRINTER } from "./protobuf-printer.js";
-import type { Pieces, Printer, Results } from "./results.js";
-import { simplePrinter } from "./simple-printer.js";
-import { TABLE_PRINTER } from "./table-printer.js";
+import { KV_EXIT, KvError } from "../kv-error.ts";
+import { FIELDS_PRINTER } from "./fields-printer.ts";
+import { jsonPrinter } from "./json-printer.ts";
+import { PROTOBUF_PRINTER } from "./protobuf-printer.ts";
+import type { Pieces, Printer, Results } from "./results.ts";
+import { simplePrinter } from "./simple-printer.ts";
+import { TABLE_PRINTER } from "./table-printer.ts";
 
 /** Values of `--write-out`. */
 export type OutputFormat = "simple" | "json" | "fields" | "table" | "protobuf";

@@ -2,9 +2,9 @@
 import { humanBytes } from "@sagong/base";
 import type { SnapshotStatus } from "@sagong/kv/backup";
 import type { Member } from "@sagong/kv/client";
-import { unpaddedHex } from "../text/integer.js";
-import { timestampText } from "../text/period.js";
-import type { EndpointStatus, Results } from "./results.js";
+import { unpaddedHex } from "../text/integer.ts";
+import { timestampText } from "../text/period.ts";
+import type { EndpointStatus, Results } from "./results.ts";
 
 /** Columns: id, status, name, peer URLs, client URLs, is learner. */
 export function memberRow(member: Member): readonly string[] {

@@ -7,12 +7,12 @@ import {
   type ResponseHeader,
   type ResponseOp,
 } from "@sagong/kv/client";
-import { formatDuration } from "../text/duration.js";
-import { quote } from "../text/quote.js";
+import { formatDuration } from "../text/duration.ts";
+import { quote } from "../text/quote.ts";
 import { encodeUtf8 } from "@sagong/base";
-import { alarmName, PERMISSION_NAMES } from "./enum-names.js";
-import { timestampText } from "../text/period.js";
-import type { Pieces, Printer, Results } from "./results.js";
+import { alarmName, PERMISSION_NAMES } from "./enum-names.ts";
+import { timestampText } from "../text/period.ts";
+import type { Pieces, Printer, Results } from "./results.ts";
 
 export const FIELDS_PRINTER: Printer = {
   get: ({ response }) => range(response),

@@ -14,10 +14,10 @@ import type {
   StatusResponse,
   TxnResponse,
 } from "@sagong/kv/client";
-import { formatDuration } from "../text/duration.js";
-import { unpaddedHex } from "../text/integer.js";
-import { timestampText } from "../text/period.js";
-import type { Pieces, Printer, Results } from "./results.js";
+import { formatDuration } from "../text/duration.ts";
+import { unpaddedHex } from "../text/integer.ts";
+import { timestampText } from "../text/period.ts";
+import type { Pieces, Printer, Results } from "./results.ts";
 
 /** With `--hex`, member ids are hexadecimal, and zeros are also printed. */
 export function jsonPrinter({ isHex }: { readonly isHex: boolean }): Printer {

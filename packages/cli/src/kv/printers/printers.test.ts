@@ -13,8 +13,8 @@ import {
   TxnResponse,
 } from "@sagong/kv/client";
 import { describe, expect, it } from "vitest";
-import { type OutputFormat, choosePrinter } from "./choose-printer.js";
-import type { Results } from "./results.js";
+import { type OutputFormat, choosePrinter } from "./choose-printer.ts";
+import type { Results } from "./results.ts";
 
 const header = ResponseHeader.create({
   clusterId: 2755613793311995676n,

@@ -23,7 +23,7 @@ import {
   TxnResponse,
   WatchResponse,
 } from "@sagong/kv/client";
-import type { Printer } from "./results.js";
+import type { Printer } from "./results.ts";
 
 export const PROTOBUF_PRINTER: Printer = {
   get: ({ response }) => [RangeResponse.encode(response)],

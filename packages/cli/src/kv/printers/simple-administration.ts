@@ -1,9 +1,9 @@
 /** `-w simple` for members, alarms, users and roles. */
 import { equalBytes, escapeLine, prefixEnd } from "@sagong/base";
 import { type Permission, PermissionType } from "@sagong/kv/client";
-import { unpaddedHex } from "../text/integer.js";
-import { alarmName } from "./enum-names.js";
-import type { Pieces, Printer } from "./results.js";
+import { unpaddedHex } from "../text/integer.ts";
+import { alarmName } from "./enum-names.ts";
+import type { Pieces, Printer } from "./results.ts";
 
 export const ADMINISTRATION: Printer = {
   "member change": ({ id, change, response: { header } }) => [

@@ -4,12 +4,12 @@
  */
 import { escapeLine } from "@sagong/base";
 import { type Event, EventType, type KeyValue, type ResponseOp } from "@sagong/kv/client";
-import { formatDuration } from "../text/duration.js";
-import { hexId } from "../text/integer.js";
-import { memberRow, snapshotRow, statusRow } from "./endpoint-rows.js";
-import { ADMINISTRATION } from "./simple-administration.js";
-import { timestampText } from "../text/period.js";
-import type { Pieces, Printer, Results } from "./results.js";
+import { formatDuration } from "../text/duration.ts";
+import { hexId } from "../text/integer.ts";
+import { memberRow, snapshotRow, statusRow } from "./endpoint-rows.ts";
+import { ADMINISTRATION } from "./simple-administration.ts";
+import { timestampText } from "../text/period.ts";
+import type { Pieces, Printer, Results } from "./results.ts";
 
 export interface SimpleOptions {
   /** Whether keys and values are printed as `\x66\x6f\x6f`. */

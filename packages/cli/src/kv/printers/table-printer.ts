@@ -1,8 +1,8 @@
 /** `-w table`: tables exist only for lists of members and endpoints. As in etcdctl, other results are refused. */
 import { escapeLine } from "@sagong/base";
-import { formatDuration } from "../text/duration.js";
-import { memberRow, periodRow, snapshotRow, statusRow } from "./endpoint-rows.js";
-import type { Printer } from "./results.js";
+import { formatDuration } from "../text/duration.ts";
+import { memberRow, periodRow, snapshotRow, statusRow } from "./endpoint-rows.ts";
+import type { Printer } from "./results.ts";
 
 const MEMBER_HEADER = ["ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER"];
 const STATUS_HEADER = [

@@ -1,6 +1,6 @@
 import type { DeleteRangeRequest } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { keyRange } from "./key-range.js";
+import { keyRange } from "./key-range.ts";
 
 export interface DeleteFlags {
   readonly prefix?: true;

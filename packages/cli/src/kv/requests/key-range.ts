@@ -1,5 +1,5 @@
 import { EMPTY_BYTES, prefixEnd } from "@sagong/base";
-import { refuseArguments } from "../kv-error.js";
+import { refuseArguments } from "../kv-error.ts";
 
 /**
  * Used as a key, this means the smallest possible key. Used as a range end, it means "up to the

@@ -2,8 +2,8 @@
 import { EMPTY_BYTES } from "@sagong/base";
 import type { PutRequest } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { refuseArguments } from "../kv-error.js";
-import { parseLeaseId } from "../text/integer.js";
+import { refuseArguments } from "../kv-error.ts";
+import { parseLeaseId } from "../text/integer.ts";
 
 export interface PutFlags {
   readonly lease: string;

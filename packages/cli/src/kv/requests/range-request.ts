@@ -1,9 +1,9 @@
 /** Flags of `get`, and their conversion to a request. */
 import { type RangeRequest, SortOrder, SortTarget } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
-import { parseIntegerFlag } from "../text/integer.js";
-import { keyRange } from "./key-range.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
+import { parseIntegerFlag } from "../text/integer.ts";
+import { keyRange } from "./key-range.ts";
 
 export interface RangeFlags {
   readonly consistency: string;

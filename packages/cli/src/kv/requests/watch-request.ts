@@ -2,9 +2,9 @@
 import { encodeUtf8 } from "@sagong/base";
 import type { WatchSpec } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { refuseArguments } from "../kv-error.js";
-import { parseIntegerFlag } from "../text/integer.js";
-import { prefixRange } from "./key-range.js";
+import { refuseArguments } from "../kv-error.ts";
+import { parseIntegerFlag } from "../text/integer.ts";
+import { prefixRange } from "./key-range.ts";
 
 export interface WatchFlags {
   readonly rev: string;

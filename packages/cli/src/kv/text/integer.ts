@@ -1,5 +1,5 @@
 /** Parses integers with the rules and errors of etcdctl (Go's `strconv.ParseInt`). */
-import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
 
 const INT64_MIN = -(2n ** 63n);
 const INT64_MAX = 2n ** 63n - 1n;

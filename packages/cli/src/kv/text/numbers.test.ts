@@ -1,8 +1,8 @@
 import { humanBytes } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { KvError } from "../kv-error.js";
-import { formatDuration } from "./duration.js";
-import { hexId, parseLeaseId, parseInt64, parseSafeInteger } from "./integer.js";
+import { KvError } from "../kv-error.ts";
+import { formatDuration } from "./duration.ts";
+import { hexId, parseLeaseId, parseInt64, parseSafeInteger } from "./integer.ts";
 
 describe("durations", () => {
   it.each([

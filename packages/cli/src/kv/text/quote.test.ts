@@ -1,8 +1,8 @@
 import { encodeUtf8 } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { fromByteString, toByteString } from "./byte-string.js";
-import { quote, unquoteAt } from "./quote.js";
+import { fromByteString, toByteString } from "./byte-string.ts";
+import { quote, unquoteAt } from "./quote.ts";
 
 describe("quote", () => {
   it("quote() matches the output of etcdctl -w fields", () => {

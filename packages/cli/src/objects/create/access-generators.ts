@@ -2,9 +2,9 @@
 import { addToGroup } from "@sagong/base";
 import type { ResourceMap } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
-import { collectCommaSeparated, option } from "../../session/kubectl-flags.js";
-import { type Generator, objectOf } from "./generator.js";
-import { parseKeyValues } from "./key-values.js";
+import { collectCommaSeparated, option } from "../../session/kubectl-flags.ts";
+import { type Generator, objectOf } from "./generator.ts";
+import { parseKeyValues } from "./key-values.ts";
 
 const RBAC = "rbac.authorization.k8s.io";
 

@@ -1,10 +1,10 @@
 /** Generators for config maps, secrets and other small objects. */
 import { isUtf8 } from "node:buffer";
 import { CommandError } from "@sagong/client/session";
-import { collectCommaSeparated, collectUnsplit, option } from "../../session/kubectl-flags.js";
-import { type Generator, objectOf } from "./generator.js";
-import { parseKeyValues } from "./key-values.js";
-import { type DataFlags, readData, readFile } from "./read-data.js";
+import { collectCommaSeparated, collectUnsplit, option } from "../../session/kubectl-flags.ts";
+import { type Generator, objectOf } from "./generator.ts";
+import { parseKeyValues } from "./key-values.ts";
+import { type DataFlags, readData, readFile } from "./read-data.ts";
 
 const DATA_OPTIONS = [
   option(

@@ -6,9 +6,9 @@ import {
   collectUnsplit,
   parseSignedInteger,
   option,
-} from "../../session/kubectl-flags.js";
-import { type Generator, objectOf } from "./generator.js";
-import { numberOrText, parsePairFlags } from "./key-values.js";
+} from "../../session/kubectl-flags.ts";
+import { type Generator, objectOf } from "./generator.ts";
+import { numberOrText, parsePairFlags } from "./key-values.ts";
 
 interface ServiceFlags {
   readonly tcp?: readonly string[];

@@ -5,7 +5,7 @@ import { HIDDEN } from "@sagong/api";
 import { hasCode } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { CommandError } from "@sagong/client/session";
-import { parseKeyValue } from "./key-values.js";
+import { parseKeyValue } from "./key-values.ts";
 
 export interface DataFlags {
   readonly fromLiteral?: readonly string[];

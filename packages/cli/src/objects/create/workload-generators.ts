@@ -8,9 +8,9 @@ import {
   parseSignedInteger,
   option,
   switchOption,
-} from "../../session/kubectl-flags.js";
-import { type Generator, objectOf } from "./generator.js";
-import { parseKeyValues, numberOrText } from "./key-values.js";
+} from "../../session/kubectl-flags.ts";
+import { type Generator, objectOf } from "./generator.ts";
+import { parseKeyValues, numberOrText } from "./key-values.ts";
 
 interface DeploymentFlags {
   readonly image?: readonly string[];

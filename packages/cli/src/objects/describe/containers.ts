@@ -13,7 +13,7 @@ import {
   sortedEntries,
   timeText,
   formatBoolean,
-} from "./describe-text.js";
+} from "./describe-text.ts";
 
 export interface ContainersView {
   /** For example `Containers` or `Init Containers`. */

@@ -1,9 +1,9 @@
 /** Services, endpoints and endpoint slices in the output of `describe`. Pure. */
 import type { Endpoints, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { type DescribeText, textOrNone } from "./describe-text.js";
-import type { Describer } from "./describer.js";
-import { labelsText } from "./pod-spec.js";
+import { type DescribeText, textOrNone } from "./describe-text.ts";
+import type { Describer } from "./describer.ts";
+import { labelsText } from "./pod-spec.ts";
 
 export const describeService: Describer<Service> = (text, service, context) => {
   const { spec, status } = service;

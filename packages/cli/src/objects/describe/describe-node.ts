@@ -1,8 +1,8 @@
 /** A node in the output of `describe`: its properties, its capacity and the requests of its pods. Pure. */
 import type { Container, Node, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf, toMilliUnits, toWholeUnits } from "@sagong/api/meta";
-import { type DescribeText, textOrNone, sortedEntries, timeText } from "./describe-text.js";
-import type { Describer, RelatedObjects } from "./describer.js";
+import { type DescribeText, textOrNone, sortedEntries, timeText } from "./describe-text.ts";
+import type { Describer, RelatedObjects } from "./describer.ts";
 
 const ROLE = "node-role.kubernetes.io/";
 

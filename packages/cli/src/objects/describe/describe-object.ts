@@ -22,19 +22,19 @@ import {
   withoutManagedFields,
 } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
-import { describeEndpoints, describeEndpointSlice, describeService } from "./describe-network.js";
-import { describeNode } from "./describe-node.js";
-import { describePod } from "./describe-pod.js";
+import { describeEndpoints, describeEndpointSlice, describeService } from "./describe-network.ts";
+import { describeNode } from "./describe-node.ts";
+import { describePod } from "./describe-pod.ts";
 import {
   describeAnything,
   describeConfigMap,
   describeNamespace,
   describeSecret,
   describeServiceAccount,
-} from "./describe-small.js";
-import { DescribeText } from "./describe-text.js";
-import { describeDeployment, describeReplicaSet } from "./describe-workloads.js";
-import type { Describer, RelatedObjects } from "./describer.js";
+} from "./describe-small.ts";
+import { DescribeText } from "./describe-text.ts";
+import { describeDeployment, describeReplicaSet } from "./describe-workloads.ts";
+import type { Describer, RelatedObjects } from "./describer.ts";
 
 interface DescriberEntry {
   readonly describe: Describer<KubeObject>;

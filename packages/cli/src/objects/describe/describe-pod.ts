@@ -1,10 +1,10 @@
 /** A pod in the output of `describe`. Pure. */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { humanDuration } from "@sagong/api/meta";
-import { describeContainers } from "./containers.js";
-import { type DescribeText, textOrNone, timeText } from "./describe-text.js";
-import type { Describer } from "./describer.js";
-import { describeTolerations, describeVolumes } from "./pod-spec.js";
+import { describeContainers } from "./containers.ts";
+import { type DescribeText, textOrNone, timeText } from "./describe-text.ts";
+import type { Describer } from "./describer.ts";
+import { describeTolerations, describeVolumes } from "./pod-spec.ts";
 
 export const describePod: Describer<Pod> = (text, pod, { events, nowMs }) => {
   const { metadata, spec, status } = pod;

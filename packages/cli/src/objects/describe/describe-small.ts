@@ -6,8 +6,8 @@ import type { KubeObject } from "@sagong/api";
 import type { ConfigMap, Namespace, Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
 import { valueText } from "@sagong/api/json-path";
 import { isRecord } from "@sagong/base";
-import { type DescribeText, textOrNone, sortedEntries } from "./describe-text.js";
-import type { Describer } from "./describer.js";
+import { type DescribeText, textOrNone, sortedEntries } from "./describe-text.ts";
+import type { Describer } from "./describer.ts";
 
 export const describeNamespace: Describer<Namespace> = (text, namespace, context) => {
   text.field(0, "Name", namespace.metadata.name);

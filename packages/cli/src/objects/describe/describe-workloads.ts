@@ -4,9 +4,9 @@ import { equalTrees } from "@sagong/api/codec";
 import type { Deployment, ReplicaSet, ReplicaSetCondition } from "@sagong/api/gen/apps-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { selectorText } from "@sagong/api/selectors";
-import { type DescribeText, textOrNone, timeText } from "./describe-text.js";
-import type { Describer } from "./describer.js";
-import { describePodTemplate } from "./pod-spec.js";
+import { type DescribeText, textOrNone, timeText } from "./describe-text.ts";
+import type { Describer } from "./describer.ts";
+import { describePodTemplate } from "./pod-spec.ts";
 
 const HASH_LABEL = "pod-template-hash";
 

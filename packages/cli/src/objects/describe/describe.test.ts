@@ -19,19 +19,19 @@ import type {
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
-import { describeEndpoints, describeEndpointSlice, describeService } from "./describe-network.js";
-import { describeNode } from "./describe-node.js";
-import { describePod } from "./describe-pod.js";
+import { describeEndpoints, describeEndpointSlice, describeService } from "./describe-network.ts";
+import { describeNode } from "./describe-node.ts";
+import { describePod } from "./describe-pod.ts";
 import {
   describeAnything,
   describeConfigMap,
   describeNamespace,
   describeSecret,
   describeServiceAccount,
-} from "./describe-small.js";
-import { DescribeText } from "./describe-text.js";
-import { describeDeployment, describeReplicaSet } from "./describe-workloads.js";
-import type { DescribeContext, Describer } from "./describer.js";
+} from "./describe-small.ts";
+import { DescribeText } from "./describe-text.ts";
+import { describeDeployment, describeReplicaSet } from "./describe-workloads.ts";
+import type { DescribeContext, Describer } from "./describer.ts";
 
 const CREATED = "2026-01-01T00:00:00Z";
 const NOW_MS = Date.parse(CREATED) + 90 * 60_000;

@@ -4,7 +4,7 @@ import type { ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import type { Event, Pod } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import type { DescribeText } from "./describe-text.js";
+import type { DescribeText } from "./describe-text.ts";
 
 export interface DescribeContext {
   /** Events of the object, oldest first; undefined if they should not be shown. */

@@ -1,8 +1,8 @@
 /** The parts of a pod's spec that pods and pod templates have in common. Pure. */
 import type { PodTemplateSpec, Toleration, Volume } from "@sagong/api/gen/core-v1";
 import { compareText } from "@sagong/base";
-import { describeContainers } from "./containers.js";
-import { type DescribeText, textOrNone, sortedEntries } from "./describe-text.js";
+import { describeContainers } from "./containers.ts";
+import { type DescribeText, textOrNone, sortedEntries } from "./describe-text.ts";
 
 export function describePodTemplate(
   text: DescribeText,

@@ -5,11 +5,11 @@
 import { type ApiError, ifFound, isApiError, type KubeObject, type Stored } from "@sagong/api";
 import { type ApiCalls, keyIn, openPastSession, type ServerResource } from "@sagong/client/objects";
 import { type FileFlags, readTargets, type Session } from "@sagong/client/session";
-import type { ReportFlags } from "../../report-format.js";
-import { parseTargets } from "../../session/resource-arguments.js";
-import { compareTexts, type BeforeAndAfter } from "./compare-folders.js";
-import { toComparableTexts } from "./compared-texts.js";
-import { fileName } from "./file-name.js";
+import type { ReportFlags } from "../../report-format.ts";
+import { parseTargets } from "../../session/resource-arguments.ts";
+import { compareTexts, type BeforeAndAfter } from "./compare-folders.ts";
+import { toComparableTexts } from "./compared-texts.ts";
+import { fileName } from "./file-name.ts";
 
 export interface SinceFlags extends FileFlags, ReportFlags {
   readonly at: string;

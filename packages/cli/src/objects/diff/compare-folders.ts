@@ -9,7 +9,7 @@ import { hasCode } from "@sagong/base";
 import { EXEMPT, type Io, type Style } from "@sagong/base/terminal";
 import { CommandError } from "@sagong/client/session";
 import { parse } from "yaml";
-import { printJson, type ReportFlags } from "../../report-format.js";
+import { printJson, type ReportFlags } from "../../report-format.ts";
 
 const DEFAULT = ["diff", "-u", "-N"] as const;
 

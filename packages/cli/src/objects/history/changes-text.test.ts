@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { changesText } from "./changes-text.js";
+import { changesText } from "./changes-text.ts";
 
 const change = {
   revision: 7,

@@ -1,7 +1,7 @@
 /** Parses the arguments of commands that need exactly one object. */
 import type { ObjectSession } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
-import { parseTargets, type Target } from "../../session/resource-arguments.js";
+import { parseTargets, type Target } from "../../session/resource-arguments.ts";
 
 /** Accepts `TYPE/NAME` or `TYPE NAME`. Throws `CommandError`. */
 export function parseNamedObject(

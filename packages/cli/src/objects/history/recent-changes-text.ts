@@ -1,7 +1,7 @@
 /** The changes of many objects as rows of a table. Pure. */
 import { formatTable, type Style } from "@sagong/base/terminal";
 import { formatObjectName, type RecentChange } from "@sagong/client/objects";
-import { changeRows } from "./changes-text.js";
+import { changeRows } from "./changes-text.ts";
 
 interface RecentChangesView {
   readonly hasNamespace: boolean;

@@ -5,9 +5,9 @@ import { askYesOrNo, canAsk, styleOf } from "@sagong/base/terminal";
 import { planUndoSince, undoSince, type UndoSincePlan } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
 import type { Outcome } from "@sagong/insight/fork";
-import { parseDryRun } from "../../session/dry-run.js";
-import { reportText } from "../output/report-format.js";
-import { undoPlanText } from "./undo-plan-text.js";
+import { parseDryRun } from "../../session/dry-run.ts";
+import { reportText } from "../output/report-format.ts";
+import { undoPlanText } from "./undo-plan-text.ts";
 
 export interface IncidentFlags {
   readonly by?: string;
@@ -73,7 +73,7 @@ async function predict(
   // Imported late: the undo of one object needs no copy of the cluster.
   const [{ predictUndo }, { outcomeText }] = await Promise.all([
     import("@sagong/insight/fork"),
-    import("../what-if/outcome-text.js"),
+    import("../what-if/outcome-text.ts"),
   ]);
   try {
     const outcome = await predictUndo(session, steps);

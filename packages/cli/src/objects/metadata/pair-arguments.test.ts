@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { computePairChanges } from "./change-metadata.js";
-import { parsePairs } from "./pair-arguments.js";
+import { computePairChanges } from "./change-metadata.ts";
+import { parsePairs } from "./pair-arguments.ts";
 
 describe("parsePairs", () => {
   it("parses leading words as objects, and KEY=VALUE or KEY- as changes", () => {

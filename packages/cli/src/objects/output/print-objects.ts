@@ -9,7 +9,7 @@ import {
   withoutManagedFields,
   yamlText,
 } from "@sagong/client/objects";
-import type { CustomColumn, ObjectFormat, OutputFormat } from "./output-format.js";
+import type { CustomColumn, ObjectFormat, OutputFormat } from "./output-format.ts";
 
 export interface FoundObject {
   readonly resource: ServerResource;

@@ -1,6 +1,6 @@
 import { formatTable } from "@sagong/base/terminal";
 import { describe, expect, it } from "vitest";
-import { StreamedTable, tableLines, type TableView } from "./print-table.js";
+import { StreamedTable, tableLines, type TableView } from "./print-table.ts";
 
 const COLUMNS = [{ name: "Name" }, { name: "Status" }, { name: "Note", priority: 1 }];
 const ROWS = [

@@ -3,8 +3,8 @@ import { prettyJson } from "@sagong/api/codec";
 import { yamlText } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
 import type { Option } from "commander";
-import { valuesOption } from "../../option-description.js";
-import { parseResultFormat } from "./output-format.js";
+import { valuesOption } from "../../option-description.ts";
+import { parseResultFormat } from "./output-format.ts";
 
 export const REPORT_OPTION: Option = valuesOption("-o, --output <format>", "output format", [
   "json",

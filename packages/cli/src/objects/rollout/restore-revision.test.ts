@@ -4,7 +4,7 @@ import { asStored } from "@sagong/api/testing";
 import { REVISION_ANNOTATION } from "@sagong/api/types";
 import { LAST_APPLIED } from "@sagong/client/objects";
 import { describe, expect, it } from "vitest";
-import { planRestore } from "./restore-revision.js";
+import { planRestore } from "./restore-revision.ts";
 
 const template = (image: string) => ({
   metadata: { labels: { app: "web" } },

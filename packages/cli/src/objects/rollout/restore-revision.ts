@@ -5,8 +5,8 @@ import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { REVISION_ANNOTATION, revisionOf } from "@sagong/api/types";
 import { LAST_APPLIED } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
-import { withoutHashLabel } from "../describe/describe-workloads.js";
-import { revisionAt } from "./revisions.js";
+import { withoutHashLabel } from "../describe/describe-workloads.ts";
+import { revisionAt } from "./revisions.ts";
 
 export interface RestorePlan {
   readonly replicaSet: ReplicaSet;

@@ -6,8 +6,8 @@ import { selectorText } from "@sagong/api/selectors";
 import { revisionOf } from "@sagong/api/types";
 import { formatTable, DESCRIBE_STYLE } from "@sagong/base/terminal";
 import { CommandError, type Session } from "@sagong/client/session";
-import { DescribeText } from "../describe/describe-text.js";
-import { describePodTemplate } from "../describe/pod-spec.js";
+import { DescribeText } from "../describe/describe-text.ts";
+import { describePodTemplate } from "../describe/pod-spec.ts";
 
 const CHANGE_CAUSE = "kubernetes.io/change-cause";
 

@@ -3,15 +3,15 @@ import { isRecord } from "@sagong/base";
 import type { Command } from "@sagong/base/terminal";
 import { keyIn, formatObjectName, restartPatch } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
-import { objectCommand } from "../../session/session.js";
-import { checkSelection, type SelectionFlags } from "../choose-objects.js";
+import { objectCommand } from "../../session/session.ts";
+import { checkSelection, type SelectionFlags } from "../choose-objects.ts";
 import {
   CHOICE_OPTIONS,
   forEachRollout,
   isDeployment,
   formatQuotedName,
   type RolloutObject,
-} from "./rollout-objects.js";
+} from "./rollout-objects.ts";
 
 export type RolloutChange = "restart" | "pause" | "resume";
 

@@ -3,20 +3,20 @@ import type { Integer } from "@sagong/api/codec";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { formatObjectName } from "@sagong/client/objects";
 import type { Command } from "@sagong/base/terminal";
-import { checkSelection, type SelectionFlags } from "../choose-objects.js";
-import { parseResultFormat } from "../output/output-format.js";
-import { printObjects } from "../output/print-objects.js";
-import * as common from "../../session/common-options.js";
+import { checkSelection, type SelectionFlags } from "../choose-objects.ts";
+import { parseResultFormat } from "../output/output-format.ts";
+import { printObjects } from "../output/print-objects.ts";
+import * as common from "../../session/common-options.ts";
 import { CommandError, type Session } from "@sagong/client/session";
-import { option, parseRevision } from "../../session/kubectl-flags.js";
-import { objectCommand } from "../../session/session.js";
-import { historyText, revisionAt, revisionsOf, revisionText } from "./revisions.js";
+import { option, parseRevision } from "../../session/kubectl-flags.ts";
+import { objectCommand } from "../../session/session.ts";
+import { historyText, revisionAt, revisionsOf, revisionText } from "./revisions.ts";
 import {
   CHOICE_OPTIONS,
   forEachRollout,
   isDeployment,
   type RolloutObject,
-} from "./rollout-objects.js";
+} from "./rollout-objects.ts";
 
 interface HistoryFlags extends SelectionFlags {
   readonly revision: Integer;

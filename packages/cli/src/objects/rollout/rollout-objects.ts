@@ -7,8 +7,8 @@ import {
   chooseObjects,
   type ChosenObject,
   forEachObject,
-} from "../choose-objects.js";
-import * as common from "../../session/common-options.js";
+} from "../choose-objects.ts";
+import * as common from "../../session/common-options.ts";
 import { CommandError, type Session } from "@sagong/client/session";
 
 export interface RolloutObject extends ChosenObject {

@@ -14,16 +14,16 @@ import {
   statefulSetStatus,
 } from "@sagong/client/objects";
 import { CommandError, type Session, withTimeout } from "@sagong/client/session";
-import { printJson, type ReportFlags, reportFormatOption } from "../../report-format.js";
-import { goDurationMs, option, parseRevision, switchOption } from "../../session/kubectl-flags.js";
-import { objectCommand } from "../../session/session.js";
-import { checkSelection, type SelectionFlags } from "../choose-objects.js";
+import { printJson, type ReportFlags, reportFormatOption } from "../../report-format.ts";
+import { goDurationMs, option, parseRevision, switchOption } from "../../session/kubectl-flags.ts";
+import { objectCommand } from "../../session/session.ts";
+import { checkSelection, type SelectionFlags } from "../choose-objects.ts";
 import {
   CHOICE_OPTIONS,
   forEachRollout,
   isDeployment,
   type RolloutObject,
-} from "./rollout-objects.js";
+} from "./rollout-objects.ts";
 
 interface StatusFlags extends SelectionFlags, ReportFlags {
   readonly watch: boolean;

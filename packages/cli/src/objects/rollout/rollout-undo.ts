@@ -4,20 +4,20 @@ import type { Integer } from "@sagong/api/codec";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { keyIn, formatObjectName } from "@sagong/client/objects";
 import type { Command } from "@sagong/base/terminal";
-import { checkSelection, type SelectionFlags } from "../choose-objects.js";
-import * as common from "../../session/common-options.js";
-import { dryRunSuffix, parseDryRun } from "../../session/dry-run.js";
+import { checkSelection, type SelectionFlags } from "../choose-objects.ts";
+import * as common from "../../session/common-options.ts";
+import { dryRunSuffix, parseDryRun } from "../../session/dry-run.ts";
 import { CommandError, type Session } from "@sagong/client/session";
-import { option, parseRevision } from "../../session/kubectl-flags.js";
-import { objectCommand } from "../../session/session.js";
-import { planRestore, skippedText } from "./restore-revision.js";
-import { revisionsOf, revisionText } from "./revisions.js";
+import { option, parseRevision } from "../../session/kubectl-flags.ts";
+import { objectCommand } from "../../session/session.ts";
+import { planRestore, skippedText } from "./restore-revision.ts";
+import { revisionsOf, revisionText } from "./revisions.ts";
 import {
   CHOICE_OPTIONS,
   forEachRollout,
   isDeployment,
   type RolloutObject,
-} from "./rollout-objects.js";
+} from "./rollout-objects.ts";
 
 interface UndoFlags extends SelectionFlags {
   readonly toRevision: Integer;

@@ -1,6 +1,6 @@
 import { PLAIN } from "@sagong/base/terminal";
 import { expect, it } from "vitest";
-import { type StatusReport, statusText } from "./status-text.js";
+import { type StatusReport, statusText } from "./status-text.ts";
 
 it("statusText() says so if the time of a change is unknown", () => {
   const change = { subject: { name: "web" }, kind: "Deployment", text: "created" };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { nodeRows, podRows } from "./usage-rows.js";
+import { nodeRows, podRows } from "./usage-rows.ts";
 
 const pod = (name: string, containers: Readonly<Record<string, readonly [string, string]>>) => ({
   metadata: { name, namespace: "shop" },

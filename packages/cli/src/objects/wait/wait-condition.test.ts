@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isMet, parseWaitCondition } from "./wait-condition.js";
+import { isMet, parseWaitCondition } from "./wait-condition.ts";
 
 const POD = {
   metadata: { name: "a", generation: 2 },

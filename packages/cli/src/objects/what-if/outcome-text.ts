@@ -5,7 +5,7 @@ import { formatTable, PLAIN, type Style } from "@sagong/base/terminal";
 import type { NodeOutcome, Outcome, PlacedPod, WorkloadOutcome } from "@sagong/insight/fork";
 import { explanationText } from "@sagong/insight/text";
 import { amountText } from "@sagong/insight/why";
-import { problemsText } from "./problems-text.js";
+import { problemsText } from "./problems-text.ts";
 
 /** Events that a simulation cannot predict. */
 const UNFORESEEN =

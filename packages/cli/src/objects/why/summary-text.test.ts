@@ -1,6 +1,6 @@
 import type { Answer } from "@sagong/insight/why";
 import { expect, it } from "vitest";
-import { gapsText, healthySummary } from "./summary-text.js";
+import { gapsText, healthySummary } from "./summary-text.ts";
 
 const WELL: Answer = { about: "deployment/web", isWell: true, text: "is ready" };
 const VIEW = { nodes: false };

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { looksLikeHost, parseUrlArgument } from "./url-argument.js";
+import { looksLikeHost, parseUrlArgument } from "./url-argument.ts";
 
 it.each([
   ["shop.example.com", true],

@@ -1,7 +1,7 @@
 import { ApiError, type Resource } from "@sagong/api";
 import { UnknownTypeError } from "@sagong/client/objects";
 import { expect, it } from "vitest";
-import { findApp, resolveWorkloadName } from "./workload-words.js";
+import { findApp, resolveWorkloadName } from "./workload-words.ts";
 
 const unknown = new UnknownTypeError("api", []);
 

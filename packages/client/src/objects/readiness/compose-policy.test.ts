@@ -3,11 +3,11 @@ import { HEALTH_CONDITION, RESTART_POLICY, WAIT_FOR } from "@sagong/api/extensio
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import type { ComposePolicy } from "./compose-policy.js";
-import { judgeReadiness } from "./judge-readiness.js";
-import { createStabilityCheck } from "./stability-check.js";
-import type { Observation } from "./verdict.js";
-import { verdictText } from "./verdict-text.js";
+import type { ComposePolicy } from "./compose-policy.ts";
+import { judgeReadiness } from "./judge-readiness.ts";
+import { createStabilityCheck } from "./stability-check.ts";
+import type { Observation } from "./verdict.ts";
+import { verdictText } from "./verdict-text.ts";
 
 function podOf(app: string, status: Partial<ContainerStatus>, isUnhealthy = false): Pod {
   const health = {

@@ -1,9 +1,9 @@
 /** Judges a workload for `sagong dev`, `sagong deploy` and the library's `ready()`. Pure. */
 import { qualifiedResource } from "@sagong/api";
-import { type ComposePolicy, judgeService } from "./compose-policy.js";
-import { judgeRollout, type ReleasePolicy } from "./release-policy.js";
-import { readinessOf } from "./status-readiness.js";
-import type { Observation, Verdict } from "./verdict.js";
+import { type ComposePolicy, judgeService } from "./compose-policy.ts";
+import { judgeRollout, type ReleasePolicy } from "./release-policy.ts";
+import { readinessOf } from "./status-readiness.ts";
+import type { Observation, Verdict } from "./verdict.ts";
 
 /** Without a policy, only the object's status can report a failure. */
 export function judgeReadiness(seen: Observation, policy?: ComposePolicy | ReleasePolicy): Verdict {

@@ -1,6 +1,6 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { podProblemText, podReadinessProblem } from "./pod-problem.js";
+import { podProblemText, podReadinessProblem } from "./pod-problem.ts";
 
 type State = NonNullable<NonNullable<Pod["status"]>["containerStatuses"]>[number]["state"];
 

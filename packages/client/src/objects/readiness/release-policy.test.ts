@@ -1,6 +1,6 @@
 import { DEPLOYMENTS } from "@sagong/api";
 import { expect, it } from "vitest";
-import { judgeReadiness } from "./judge-readiness.js";
+import { judgeReadiness } from "./judge-readiness.ts";
 
 const crashed = { terminated: { exitCode: 2 } };
 const waiting = (reason: string) => ({ waiting: { reason } });

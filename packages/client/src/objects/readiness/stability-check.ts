@@ -1,5 +1,5 @@
 import type { Clock } from "@sagong/base";
-import type { Observation } from "./verdict.js";
+import type { Observation } from "./verdict.ts";
 
 const MOMENT_MIN_MS = 200;
 

@@ -8,7 +8,7 @@ import {
   type Resource,
 } from "@sagong/api";
 import { expect, it } from "vitest";
-import { type ReadinessResource, readinessOf } from "./status-readiness.js";
+import { type ReadinessResource, readinessOf } from "./status-readiness.ts";
 
 const JOBS: Resource = {
   group: "batch",

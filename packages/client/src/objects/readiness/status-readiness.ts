@@ -4,13 +4,13 @@ import type { Tree } from "@sagong/api/codec";
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Endpoints, Pod } from "@sagong/api/gen/core-v1";
 import { isRecord, stringOrEmpty } from "@sagong/base";
-import { ObjectError } from "../object-error.js";
+import { ObjectError } from "../object-error.ts";
 import {
   daemonSetStatus,
   deploymentStatus,
   type RolloutStatus,
   statefulSetStatus,
-} from "../rollout-status.js";
+} from "../rollout-status.ts";
 
 export type Readiness =
   | { readonly state: "ready" }

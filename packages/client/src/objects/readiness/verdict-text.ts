@@ -1,6 +1,6 @@
 import { serviceStateText } from "@sagong/api/extensions";
-import { podProblemText } from "./pod-problem.js";
-import type { Verdict } from "./verdict.js";
+import { podProblemText } from "./pod-problem.ts";
+import type { Verdict } from "./verdict.ts";
 
 const FIXED_TEXTS = {
   up: "is ready",

@@ -2,8 +2,8 @@
 import type { KubeObject } from "@sagong/api";
 import type { ServiceState } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { PodProblem } from "./pod-problem.js";
-import type { ReadinessResource } from "./status-readiness.js";
+import type { PodProblem } from "./pod-problem.ts";
+import type { ReadinessResource } from "./status-readiness.ts";
 
 export interface Observation {
   readonly resource: ReadinessResource;

@@ -1,8 +1,8 @@
 /** Both kinds of undo, while somebody else writes the object between the plan and the write. */
 import { CONFIG_MAPS, conflict, type KubeObject } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { undo } from "./undo-object.js";
-import { undoSince } from "./undo-since.js";
+import { undo } from "./undo-object.ts";
+import { undoSince } from "./undo-since.ts";
 
 const key = { namespace: "shop", name: "web" };
 const version = (resourceVersion: string, more: object): KubeObject => ({

@@ -10,7 +10,7 @@ import {
   type ObjectKey,
   type Resource,
 } from "@sagong/api";
-import type { ObjectSession } from "../object-session.js";
+import type { ObjectSession } from "../object-session.ts";
 
 export class CurrentObjects {
   readonly #session: ObjectSession;

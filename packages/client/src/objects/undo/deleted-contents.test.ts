@@ -13,7 +13,7 @@ import {
   SERVICES,
 } from "@sagong/api";
 import { expect, it } from "vitest";
-import { listDeletedContents } from "./deleted-contents.js";
+import { listDeletedContents } from "./deleted-contents.ts";
 
 const object = (name: string, rest: { metadata?: object; [field: string]: unknown } = {}) => ({
   ...rest,

@@ -13,9 +13,9 @@ import {
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Endpoints, Pod, Service } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
-import type { ServerResource } from "../discovery.js";
-import { ObjectError } from "../object-error.js";
-import type { ObjectSession } from "../object-session.js";
+import type { ServerResource } from "../discovery.ts";
+import { ObjectError } from "../object-error.ts";
+import type { ObjectSession } from "../object-session.ts";
 
 export interface FormerObject {
   readonly resource: ServerResource;

@@ -1,10 +1,10 @@
 /** Finds the changes of other users that the undo of one object would take back. */
 import { isBuiltInUser } from "@sagong/api/access";
 import type { SelfSubjectReview } from "@sagong/api/gen/authentication-v1";
-import type { ApiCalls } from "../api-calls.js";
-import type { ToldChange } from "../object-history-types.js";
-import { describeChanges, historyOf } from "../object-history.js";
-import type { UndoPlan } from "./undo-object.js";
+import type { ApiCalls } from "../api-calls.ts";
+import type { ToldChange } from "../object-history-types.ts";
+import { describeChanges, historyOf } from "../object-history.ts";
+import type { UndoPlan } from "./undo-object.ts";
 
 /** Oldest first. The cluster's own controllers are no colleagues. */
 export async function findColleagueChanges(

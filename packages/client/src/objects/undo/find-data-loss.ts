@@ -4,10 +4,10 @@
  */
 import { isReplacingDefinition, keyOf, qualifiedResource } from "@sagong/api";
 import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
-import { DataLossReader } from "../data-loss-reader.js";
-import { dataKindOf, deletesClaims } from "../judge-data-loss.js";
-import type { ObjectSession } from "../object-session.js";
-import type { UndoStep } from "./undo-since-types.js";
+import { DataLossReader } from "../data-loss-reader.ts";
+import { dataKindOf, deletesClaims } from "../judge-data-loss.ts";
+import type { ObjectSession } from "../object-session.ts";
+import type { UndoStep } from "./undo-since-types.ts";
 
 const DEFINITIONS = "customresourcedefinitions.apiextensions.k8s.io";
 const REMOVED_REPLICAS = "the data of the replicas that are removed";

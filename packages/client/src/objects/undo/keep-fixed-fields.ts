@@ -2,7 +2,7 @@
 import { type KubeObject, qualifiedResource, type Resource } from "@sagong/api";
 import { equalTrees, type Tree } from "@sagong/api/codec";
 import { isRecord } from "@sagong/base";
-import type { RestoredObject } from "./restored-object.js";
+import type { RestoredObject } from "./restored-object.ts";
 
 /** Fields of `spec` that the cluster assigns or fixes, and why a difference remains. */
 const FIXED: Readonly<Record<string, Readonly<Record<string, string | undefined>>>> = {

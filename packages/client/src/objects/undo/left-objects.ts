@@ -1,9 +1,9 @@
 /** Decides which changed objects the undo of an incident must leave as they are. Pure. */
 import type { KubeObject, Resource } from "@sagong/api";
 import { RELEASE, releasePartOf } from "@sagong/api/extensions";
-import { formatObjectName } from "../discovery.js";
-import { ObjectError } from "../object-error.js";
-import { endedNote, hasEnded } from "./deleted-contents.js";
+import { formatObjectName } from "../discovery.ts";
+import { ObjectError } from "../object-error.ts";
+import { endedNote, hasEnded } from "./deleted-contents.ts";
 
 interface ObjectVersions {
   readonly resource: Resource;

@@ -1,7 +1,7 @@
 import { CONFIG_MAPS } from "@sagong/api";
 import { expect, it } from "vitest";
-import type { ObjectSession } from "../object-session.js";
-import { planUndoSince } from "./plan-undo-since.js";
+import type { ObjectSession } from "../object-session.ts";
+import { planUndoSince } from "./plan-undo-since.ts";
 
 const version = (colour: string) => ({ metadata: { name: "settings" }, data: { colour } });
 const anonymous = {

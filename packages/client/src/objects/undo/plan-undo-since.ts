@@ -8,20 +8,20 @@ import {
 } from "@sagong/api";
 import { changedFields } from "@sagong/api/patch";
 import { assertDefined } from "@sagong/base";
-import { formatObjectName } from "../discovery.js";
-import { ObjectError } from "../object-error.js";
-import type { RecentChange } from "../object-history-types.js";
-import type { ObjectSession } from "../object-session.js";
-import { CurrentObjects } from "./current-objects.js";
-import { creationRank } from "./deleted-contents.js";
-import { DataLossFinder } from "./find-data-loss.js";
-import { keepFixedFields } from "./keep-fixed-fields.js";
-import { checkHelmRecord, findReasonsToLeave } from "./left-objects.js";
-import { type Incident, type IncidentOptions, readIncident } from "./read-incident.js";
-import { restoreFields } from "./restore-fields.js";
-import { findExistingOwners, restoreObject } from "./restore-object.js";
-import { type RevertedObject, revertChanges } from "./revert-changes.js";
-import type { UndoRemark, UndoSincePlan, UndoStep, UndoSubject } from "./undo-since-types.js";
+import { formatObjectName } from "../discovery.ts";
+import { ObjectError } from "../object-error.ts";
+import type { RecentChange } from "../object-history-types.ts";
+import type { ObjectSession } from "../object-session.ts";
+import { CurrentObjects } from "./current-objects.ts";
+import { creationRank } from "./deleted-contents.ts";
+import { DataLossFinder } from "./find-data-loss.ts";
+import { keepFixedFields } from "./keep-fixed-fields.ts";
+import { checkHelmRecord, findReasonsToLeave } from "./left-objects.ts";
+import { type Incident, type IncidentOptions, readIncident } from "./read-incident.ts";
+import { restoreFields } from "./restore-fields.ts";
+import { findExistingOwners, restoreObject } from "./restore-object.ts";
+import { type RevertedObject, revertChanges } from "./revert-changes.ts";
+import type { UndoRemark, UndoSincePlan, UndoStep, UndoSubject } from "./undo-since-types.ts";
 
 interface Target extends UndoSubject, RevertedObject {
   readonly resource: Resource;

@@ -1,15 +1,15 @@
 /** Reads the changes since a time, and divides them into those to undo and those of other users. */
 import { isSecret, keyOf, keyText, qualifiedResource } from "@sagong/api";
 import { pushAll } from "@sagong/base";
-import { ObjectError } from "../object-error.js";
-import type { ObjectHistory, RecentChange } from "../object-history-types.js";
-import { historyOf } from "../object-history.js";
-import type { ObjectSession } from "../object-session.js";
-import { openPastSession } from "../past-session.js";
-import { readRecentChanges } from "../read-recent-changes.js";
-import { listDeletedContents } from "./deleted-contents.js";
-import { containedResources } from "./undo-contents.js";
-import type { UndoSinceOptions } from "./undo-since-types.js";
+import { ObjectError } from "../object-error.ts";
+import type { ObjectHistory, RecentChange } from "../object-history-types.ts";
+import { historyOf } from "../object-history.ts";
+import type { ObjectSession } from "../object-session.ts";
+import { openPastSession } from "../past-session.ts";
+import { readRecentChanges } from "../read-recent-changes.ts";
+import { listDeletedContents } from "./deleted-contents.ts";
+import { containedResources } from "./undo-contents.ts";
+import type { UndoSinceOptions } from "./undo-since-types.ts";
 
 export interface Incident {
   /** Number of the changes that users made. */

@@ -4,7 +4,7 @@
  */
 import type { KubeObject } from "@sagong/api";
 import { changedFields } from "@sagong/api/patch";
-import { restoreFields } from "./restore-fields.js";
+import { restoreFields } from "./restore-fields.ts";
 
 /** Maximum number of writes, if controllers keep changing the status. */
 export const MAX_WRITE_ATTEMPTS = 10;

@@ -5,9 +5,9 @@
 import { PERSISTENT_VOLUMES } from "@sagong/api";
 import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import { BIND_COMPLETED, SELECTED_NODE, STORAGE_PROVISIONER } from "@sagong/api/types";
-import type { CurrentObjects } from "./current-objects.js";
-import { withoutIdentity } from "./restore-volume.js";
-import type { RestoredObject } from "./restored-object.js";
+import type { CurrentObjects } from "./current-objects.ts";
+import { withoutIdentity } from "./restore-volume.ts";
+import type { RestoredObject } from "./restored-object.ts";
 
 /** Annotations about the binding to the former volume. */
 const OF_BINDING: ReadonlySet<string> = new Set([

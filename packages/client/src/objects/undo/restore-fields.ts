@@ -1,6 +1,6 @@
 /** Restores everything that clients had set in a former version of an object. Pure. */
 import type { KubeObject } from "@sagong/api";
-import { splitAnnotations } from "../controller-annotations.js";
+import { splitAnnotations } from "../controller-annotations.ts";
 
 /** Keeps the current identity, the status and the controllers' annotations. */
 export function restoreFields(now: KubeObject, then: KubeObject): KubeObject {

@@ -1,7 +1,7 @@
 /** Restores a job without the labels that refer to its former pods. The server sets new ones. */
 import type { Job } from "@sagong/api/gen/batch-v1";
 import { CONTROLLER_UID_LABELS, JOB_NAME_LABELS } from "@sagong/api/kinds";
-import type { RestoredObject } from "./restored-object.js";
+import type { RestoredObject } from "./restored-object.ts";
 
 const JOB_MARKS: ReadonlySet<string> = new Set([...CONTROLLER_UID_LABELS, ...JOB_NAME_LABELS]);
 

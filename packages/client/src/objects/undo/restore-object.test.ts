@@ -11,8 +11,8 @@ import {
   SERVICES,
 } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { CurrentObjects } from "./current-objects.js";
-import { restoreObject } from "./restore-object.js";
+import { CurrentObjects } from "./current-objects.ts";
+import { restoreObject } from "./restore-object.ts";
 
 const place = { namespace: "shop" };
 

@@ -14,13 +14,13 @@ import type { Pod, Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 import { withoutMatchedLabels } from "@sagong/api/kinds";
 import { isRecord } from "@sagong/base";
-import { ACCOUNT_NAME, ACCOUNT_UID, TOKEN_SECRET_TYPE } from "../../pki/secret-token.js";
-import type { CurrentObjects } from "./current-objects.js";
-import { restoreClaim } from "./restore-claim.js";
-import { restoreJob } from "./restore-job.js";
-import { restoreService } from "./restore-service.js";
-import { restoreSnapshotContent, restoreVolume } from "./restore-volume.js";
-import type { RestoredObject } from "./restored-object.js";
+import { ACCOUNT_NAME, ACCOUNT_UID, TOKEN_SECRET_TYPE } from "../../pki/secret-token.ts";
+import type { CurrentObjects } from "./current-objects.ts";
+import { restoreClaim } from "./restore-claim.ts";
+import { restoreJob } from "./restore-job.ts";
+import { restoreService } from "./restore-service.ts";
+import { restoreSnapshotContent, restoreVolume } from "./restore-volume.ts";
+import type { RestoredObject } from "./restored-object.ts";
 
 type RestoreFunction = (then: never, present: CurrentObjects) => Promise<RestoredObject>;
 

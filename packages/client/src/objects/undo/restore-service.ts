@@ -1,8 +1,8 @@
 /** Restores a service with its former addresses and node ports, except those that other services use now. */
 import { SERVICES } from "@sagong/api";
 import type { Service, ServicePort } from "@sagong/api/gen/core-v1";
-import type { CurrentObjects } from "./current-objects.js";
-import type { RestoredObject } from "./restored-object.js";
+import type { CurrentObjects } from "./current-objects.ts";
+import type { RestoredObject } from "./restored-object.ts";
 
 export async function restoreService(
   then: Service,

@@ -2,8 +2,8 @@
 import { type ObjectKey, PERSISTENT_VOLUME_CLAIMS, VOLUME_SNAPSHOTS } from "@sagong/api";
 import type { ObjectReference, PersistentVolume } from "@sagong/api/gen/core-v1";
 import type { VolumeSnapshotContent } from "@sagong/api/gen/snapshot-v1";
-import type { CurrentObjects } from "./current-objects.js";
-import type { RestoredObject } from "./restored-object.js";
+import type { CurrentObjects } from "./current-objects.ts";
+import type { RestoredObject } from "./restored-object.ts";
 
 export async function restoreVolume(
   then: PersistentVolume,

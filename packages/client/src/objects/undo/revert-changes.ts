@@ -1,9 +1,9 @@
 /** Finds what one object would be without some of its changes. Pure. */
 import type { KubeObject } from "@sagong/api";
 import { changedFields, type FieldChange, fieldChangeText } from "@sagong/api/patch";
-import type { RecentChange } from "../object-history-types.js";
-import { restoreFields } from "./restore-fields.js";
-import { revertFields } from "./revert-fields.js";
+import type { RecentChange } from "../object-history-types.ts";
+import { restoreFields } from "./restore-fields.ts";
+import { revertFields } from "./revert-fields.ts";
 
 export interface ChangesOfObject {
   /** Undefined if the object does not exist. */

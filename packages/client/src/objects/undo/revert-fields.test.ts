@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { revertFields } from "./revert-fields.js";
+import { revertFields } from "./revert-fields.ts";
 
 const env = (...names: string[]) => ({ env: names.map((name) => ({ name, value: "1" })) });
 const probe = (period: number, more = {}) => ({ probe: { period, ...more } });

@@ -11,15 +11,15 @@ import {
 } from "@sagong/api";
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
 import { errorText } from "@sagong/base";
-import { waitUntilReady } from "../wait-until-ready.js";
-import type { ServerResource } from "../discovery.js";
-import type { ObjectSession } from "../object-session.js";
-import { openPastSession } from "../past-session.js";
-import { listDeletedContents, type FormerObject } from "./deleted-contents.js";
-import { CurrentObjects } from "./current-objects.js";
-import { restoreObject } from "./restore-object.js";
-import type { UndoPlan } from "./undo-object.js";
-import { writeRestored } from "./write-restored.js";
+import { waitUntilReady } from "../wait-until-ready.ts";
+import type { ServerResource } from "../discovery.ts";
+import type { ObjectSession } from "../object-session.ts";
+import { openPastSession } from "../past-session.ts";
+import { listDeletedContents, type FormerObject } from "./deleted-contents.ts";
+import { CurrentObjects } from "./current-objects.ts";
+import { restoreObject } from "./restore-object.ts";
+import type { UndoPlan } from "./undo-object.ts";
+import { writeRestored } from "./write-restored.ts";
 
 export interface RestoredItem {
   readonly resource: ServerResource;

@@ -1,6 +1,6 @@
 import { CONFIG_MAPS, type KubeObject, notFound, PODS } from "@sagong/api";
 import { expect, it } from "vitest";
-import { planUndo } from "./undo-object.js";
+import { planUndo } from "./undo-object.ts";
 
 const resource = { ...CONFIG_MAPS, singular: "configmap" } as never;
 const key = { namespace: "shop", name: "settings" };

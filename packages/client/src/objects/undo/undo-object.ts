@@ -13,18 +13,18 @@ import {
 import type { Tree } from "@sagong/api/codec";
 import { changedFields, type FieldChange } from "@sagong/api/patch";
 import { isRecord } from "@sagong/base";
-import { type ServerResource, formatObjectName } from "../discovery.js";
-import { ObjectError } from "../object-error.js";
-import type { ToldChange } from "../object-history-types.js";
-import { historyOf, describeChanges } from "../object-history.js";
-import type { ObjectSession } from "../object-session.js";
-import { momentOf, openPastSession } from "../past-session.js";
-import { CurrentObjects } from "./current-objects.js";
-import { MAX_WRITE_ATTEMPTS, rebaseOnStatus } from "./rebase-on-status.js";
-import { restoreFields } from "./restore-fields.js";
-import { findExistingOwners, restoreObject } from "./restore-object.js";
-import type { RestoredObject } from "./restored-object.js";
-import { UNDO_MANAGER, writeRestored } from "./write-restored.js";
+import { type ServerResource, formatObjectName } from "../discovery.ts";
+import { ObjectError } from "../object-error.ts";
+import type { ToldChange } from "../object-history-types.ts";
+import { historyOf, describeChanges } from "../object-history.ts";
+import type { ObjectSession } from "../object-session.ts";
+import { momentOf, openPastSession } from "../past-session.ts";
+import { CurrentObjects } from "./current-objects.ts";
+import { MAX_WRITE_ATTEMPTS, rebaseOnStatus } from "./rebase-on-status.ts";
+import { restoreFields } from "./restore-fields.ts";
+import { findExistingOwners, restoreObject } from "./restore-object.ts";
+import type { RestoredObject } from "./restored-object.ts";
+import { UNDO_MANAGER, writeRestored } from "./write-restored.ts";
 
 /**
  * Options for an undo. By default, it restores the state before the last change. Status changes do

@@ -2,14 +2,14 @@
 import { type ApiError, ifFound, isApiError, keyOf } from "@sagong/api";
 import { MAX_TRANSACTION_REQUESTS } from "@sagong/api/limits";
 import { formatCount } from "@sagong/base";
-import type { RestRequest } from "../../rest/rest-connection.js";
-import { queryText, resourcePath } from "../../rest/rest-path.js";
-import type { ApiCalls } from "../api-calls.js";
-import { ObjectError } from "../object-error.js";
-import { refusedRequestIndex, sendTransaction } from "../send-transaction.js";
-import { MAX_WRITE_ATTEMPTS, rebaseOnStatus } from "./rebase-on-status.js";
-import type { UndoSincePlan, UndoStep } from "./undo-since-types.js";
-import { UNDO_MANAGER } from "./write-restored.js";
+import type { RestRequest } from "../../rest/rest-connection.ts";
+import { queryText, resourcePath } from "../../rest/rest-path.ts";
+import type { ApiCalls } from "../api-calls.ts";
+import { ObjectError } from "../object-error.ts";
+import { refusedRequestIndex, sendTransaction } from "../send-transaction.ts";
+import { MAX_WRITE_ATTEMPTS, rebaseOnStatus } from "./rebase-on-status.ts";
+import type { UndoSincePlan, UndoStep } from "./undo-since-types.ts";
+import { UNDO_MANAGER } from "./write-restored.ts";
 
 const SMALLER = "undo the later changes first, or one namespace at a time";
 

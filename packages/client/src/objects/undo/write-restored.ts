@@ -1,8 +1,8 @@
 /** Sends the requests that restore an object. */
 import { isApiError, keyOf, type KubeObject, PERSISTENT_VOLUMES, type Resource } from "@sagong/api";
-import type { ObjectSession } from "../object-session.js";
-import { restoreFields } from "./restore-fields.js";
-import type { RestoredObject } from "./restored-object.js";
+import type { ObjectSession } from "../object-session.ts";
+import { restoreFields } from "./restore-fields.ts";
+import type { RestoredObject } from "./restored-object.ts";
 
 export const UNDO_MANAGER = "sagong-undo";
 

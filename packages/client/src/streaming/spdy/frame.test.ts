@@ -9,7 +9,7 @@ import {
   pingFrame,
   replyFrame,
   resetFrame,
-} from "./frame.js";
+} from "./frame.ts";
 
 const id = fc.integer({ min: 1, max: 2 ** 31 - 1 });
 const bytes = fc.uint8Array({ maxLength: 300 }).map((array) => Buffer.from(array));

@@ -5,7 +5,7 @@
  *   control  1 version(15) type(16)  flags(8) length(24)  …
  *   data     0 stream(31)            flags(8) length(24)  …
  */
-import { SpdyError } from "./spdy-error.js";
+import { SpdyError } from "./spdy-error.ts";
 
 export type Frame =
   | {

@@ -1,9 +1,9 @@
 import { constants, createDeflate, type Deflate } from "node:zlib";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { HeaderReader, HeaderWriter } from "./header-block.js";
-import { HEADER_DICTIONARY } from "./header-dictionary.js";
-import { SpdyError } from "./spdy-error.js";
+import { HeaderReader, HeaderWriter } from "./header-block.ts";
+import { HEADER_DICTIONARY } from "./header-dictionary.ts";
+import { SpdyError } from "./spdy-error.ts";
 
 const headers = fc
   .dictionary(fc.stringMatching(/^[a-z][a-z0-9-]{0,20}$/), fc.stringMatching(/^[ -~]{0,60}$/), {

@@ -8,8 +8,8 @@
  */
 import { constants, inflateRawSync } from "node:zlib";
 import { errorText } from "@sagong/base";
-import { HEADER_DICTIONARY } from "./header-dictionary.js";
-import { SpdyError } from "./spdy-error.js";
+import { HEADER_DICTIONARY } from "./header-dictionary.ts";
+import { SpdyError } from "./spdy-error.ts";
 
 export type Headers = ReadonlyMap<string, string>;
 

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { SpdyConnection, type SpdyOptions, type SpdyStream } from "./spdy-connection.js";
+import { SpdyConnection, type SpdyOptions, type SpdyStream } from "./spdy-connection.ts";
 
 const open: { destroy(): unknown }[] = [];
 afterEach(() => {

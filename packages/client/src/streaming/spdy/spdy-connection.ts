@@ -17,8 +17,8 @@ import {
   pingFrame,
   replyFrame,
   resetFrame,
-} from "./frame.js";
-import { HeaderReader, type Headers, HeaderWriter } from "./header-block.js";
+} from "./frame.ts";
+import { HeaderReader, type Headers, HeaderWriter } from "./header-block.ts";
 
 export interface SpdyOptions {
   /** The side that has opened the connection is the client. Its streams have odd ids. */

@@ -3,14 +3,14 @@ import { useSignal } from "@preact/signals";
 import { formatCount } from "@sagong/base";
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import type { ObjectAction } from "../../protocol/actions.js";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import { Button } from "../ui/button.js";
-import { Dialog } from "../ui/dialog.js";
-import { ActionPlan } from "./action-plan.js";
-import { ActionResults } from "./action-results.js";
-import type { Action } from "./actions.js";
-import { type Progress, performAction } from "./perform-action.js";
+import type { ObjectAction } from "../../protocol/actions.ts";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import { Button } from "../ui/button.tsx";
+import { Dialog } from "../ui/dialog.tsx";
+import { ActionPlan } from "./action-plan.tsx";
+import { ActionResults } from "./action-results.tsx";
+import type { Action } from "./actions.ts";
+import { type Progress, performAction } from "./perform-action.ts";
 
 interface ActionDialogProps {
   readonly action: Action & { readonly name: ObjectAction };

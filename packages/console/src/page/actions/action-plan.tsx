@@ -1,11 +1,11 @@
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
-import type { ActionPlanRequest } from "../../protocol/actions.js";
-import { pageClock } from "../clock.js";
-import { ErrorNote } from "../error-note.js";
-import { OutcomeSummary } from "../explanation/outcome-summary.js";
-import { useCall } from "../use-call.js";
+import type { ActionPlanRequest } from "../../protocol/actions.ts";
+import { pageClock } from "../clock.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { OutcomeSummary } from "../explanation/outcome-summary.tsx";
+import { useCall } from "../use-call.ts";
 
 interface ActionPlanProps {
   readonly request: ActionPlanRequest;

@@ -1,8 +1,8 @@
 import type { JSX } from "preact";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import { tabLink } from "../tab-link.js";
-import { StateMark } from "../ui/state-mark.js";
-import type { Progress } from "./perform-action.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import { tabLink } from "../tab-link.ts";
+import { StateMark } from "../ui/state-mark.tsx";
+import type { Progress } from "./perform-action.ts";
 
 interface ActionResultsProps {
   readonly places: readonly ObjectLocation[];

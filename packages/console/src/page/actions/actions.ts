@@ -12,9 +12,9 @@ import {
   Scaling,
   Trash2,
 } from "lucide-preact";
-import { actionsOfType } from "../../actions/offered-actions.js";
-import type { ActionName } from "../../protocol/actions.js";
-import { past } from "../past.js";
+import { actionsOfType } from "../../actions/offered-actions.ts";
+import type { ActionName } from "../../protocol/actions.ts";
+import { past } from "../past.ts";
 
 export interface Action {
   readonly name: ActionName | "create";

@@ -1,18 +1,18 @@
 /** Creates objects from YAML: first shows the plan, and then applies the documents. */
 import { signal, useSignal } from "@preact/signals";
 import type { JSX } from "preact";
-import type { CreatedObject, CreateResult } from "../../protocol/actions.js";
-import { ErrorNote } from "../error-note.js";
-import { EditorField } from "../editor/editor-field.js";
-import { FieldChanges, OutcomeSummary } from "../explanation/outcome-summary.js";
-import { tabLink } from "../tab-link.js";
-import { route } from "../route.js";
-import { call } from "../session.js";
-import { Button } from "../ui/button.js";
-import { Dialog } from "../ui/dialog.js";
-import { StateMark } from "../ui/state-mark.js";
-import { useWork } from "../use-work.js";
-import { listFieldsOfDocument } from "./list-fields-of-document.js";
+import type { CreatedObject, CreateResult } from "../../protocol/actions.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { EditorField } from "../editor/editor-field.tsx";
+import { FieldChanges, OutcomeSummary } from "../explanation/outcome-summary.tsx";
+import { tabLink } from "../tab-link.ts";
+import { route } from "../route.ts";
+import { call } from "../session.ts";
+import { Button } from "../ui/button.tsx";
+import { Dialog } from "../ui/dialog.tsx";
+import { StateMark } from "../ui/state-mark.tsx";
+import { useWork } from "../use-work.ts";
+import { listFieldsOfDocument } from "./list-fields-of-document.ts";
 
 interface CreateDialogProps {
   readonly onClose: (hasChanged: boolean) => void;

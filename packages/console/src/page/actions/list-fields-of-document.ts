@@ -1,6 +1,6 @@
-import type { FieldList } from "../../protocol/schema.js";
-import type { DocumentType } from "../../yaml/document-type.js";
-import { call } from "../session.js";
+import type { FieldList } from "../../protocol/schema.ts";
+import type { DocumentType } from "../../yaml/document-type.ts";
+import { call } from "../session.ts";
 
 /** Lists the fields at a path of a document. Empty until the document names a known kind. */
 export async function listFieldsOfDocument(

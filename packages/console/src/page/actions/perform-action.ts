@@ -1,9 +1,9 @@
 /** Performs an action on one object after another. A failure does not stop the others. */
 import { delay, errorText } from "@sagong/base";
-import type { ActionRequest, ActionResult } from "../../protocol/actions.js";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import { pageClock } from "../clock.js";
-import { call } from "../session.js";
+import type { ActionRequest, ActionResult } from "../../protocol/actions.ts";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import { pageClock } from "../clock.ts";
+import { call } from "../session.ts";
 
 export interface Progress extends ActionResult {
   readonly kind: "waiting" | "done" | "failed";

@@ -1,11 +1,11 @@
 /** Opens the dialog of an action above the current page. */
 import { render } from "preact";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import { tabLink } from "../tab-link.js";
-import { past } from "../past.js";
-import { ActionDialog } from "./action-dialog.js";
-import type { Action } from "./actions.js";
-import { CreateDialog } from "./create-dialog.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import { tabLink } from "../tab-link.ts";
+import { past } from "../past.ts";
+import { ActionDialog } from "./action-dialog.tsx";
+import type { Action } from "./actions.ts";
+import { CreateDialog } from "./create-dialog.tsx";
 
 export interface StartOptions {
   /** Called when the dialog closes after the action has changed something. */

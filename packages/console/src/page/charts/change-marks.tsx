@@ -1,7 +1,7 @@
 /** The changes of an object, as lines over its chart. Pointing at one, or its focus, shows details. */
 import type { JSX } from "preact";
-import type { ChangeMark } from "../../protocol/timeline.js";
-import { clockText } from "../ui/time.js";
+import type { ChangeMark } from "../../protocol/timeline.ts";
+import { clockText } from "../ui/time.tsx";
 
 interface ChangeMarksProps {
   /** Latest first. */

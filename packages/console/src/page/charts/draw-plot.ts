@@ -1,8 +1,8 @@
 /** Draws a usage chart with uPlot. This file is loaded on demand. */
 import type { UsageHistory } from "@sagong/client/agent";
 import uPlot from "uplot";
-import { type ChartedResource, startOf, timesOf, topOf, unitOf } from "../../charts/chart-scale.js";
-import { timeOfDayText } from "../ui/time.js";
+import { type ChartedResource, startOf, timesOf, topOf, unitOf } from "../../charts/chart-scale.ts";
+import { timeOfDayText } from "../ui/time.tsx";
 
 export interface PlotContent {
   readonly resource: ChartedResource;

@@ -9,12 +9,12 @@ import {
   startOf,
   timesOf,
   usageText,
-} from "../../charts/chart-scale.js";
-import type { ChangeMark } from "../../protocol/timeline.js";
-import { ErrorNote } from "../error-note.js";
-import { Card } from "../ui/card.js";
-import { clockText } from "../ui/time.js";
-import { ChangeMarks } from "./change-marks.js";
+} from "../../charts/chart-scale.ts";
+import type { ChangeMark } from "../../protocol/timeline.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { Card } from "../ui/card.tsx";
+import { clockText } from "../ui/time.tsx";
+import { ChangeMarks } from "./change-marks.tsx";
 
 export interface UsageChartProps {
   readonly resource: ChartedResource;
@@ -36,7 +36,7 @@ export function UsageChart({
   const error = useSignal<unknown>(undefined);
   useEffect(() => {
     const onPoint = (step: number | undefined): void => void (pointed.value = step);
-    const drawn = import("./draw-plot.js")
+    const drawn = import("./draw-plot.ts")
       .then(
         ({ drawPlot }) => frame.current && drawPlot(frame.current, { resource, history, onPoint }),
       )

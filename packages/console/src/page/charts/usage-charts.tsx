@@ -2,13 +2,13 @@
 import { useComputed } from "@preact/signals";
 import { Info } from "lucide-preact";
 import type { JSX } from "preact";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import { tick } from "../clock.js";
-import { ErrorNote } from "../error-note.js";
-import { past } from "../past.js";
-import { Icon } from "../ui/icon.js";
-import { useCall } from "../use-call.js";
-import { UsageChart } from "./usage-chart.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import { tick } from "../clock.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { past } from "../past.ts";
+import { Icon } from "../ui/icon.tsx";
+import { useCall } from "../use-call.ts";
+import { UsageChart } from "./usage-chart.tsx";
 
 const WITH_USAGE: readonly string[] = [
   "nodes",

@@ -2,10 +2,10 @@
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { ErrorNote } from "../error-note.js";
-import { useWork } from "../use-work.js";
-import { type ExplainedField, FieldNote } from "./field-note.js";
-import type { YamlEditor, YamlEditorOptions } from "./yaml-editor.js";
+import { ErrorNote } from "../error-note.tsx";
+import { useWork } from "../use-work.ts";
+import { type ExplainedField, FieldNote } from "./field-note.tsx";
+import type { YamlEditor, YamlEditorOptions } from "./yaml-editor.ts";
 
 interface EditorFieldProps extends Omit<YamlEditorOptions, "onField"> {
   /** The first text. Later values of all properties are ignored. */
@@ -19,7 +19,7 @@ export function EditorField({ text, ...options }: EditorFieldProps): JSX.Element
   useEffect(() => {
     let editor: YamlEditor | undefined;
     run(async () => {
-      const { openYamlEditor } = await import("./yaml-editor.js");
+      const { openYamlEditor } = await import("./yaml-editor.ts");
       if (!frame.current) return; // Closed before the editor was loaded.
       const onField = (field: ExplainedField | undefined): void => {
         explained.value = field;

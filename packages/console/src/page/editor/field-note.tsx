@@ -1,6 +1,6 @@
 import { errorText } from "@sagong/base";
 import type { JSX } from "preact";
-import { type FieldHelp, ITEM } from "../../protocol/schema.js";
+import { type FieldHelp, ITEM } from "../../protocol/schema.ts";
 
 /** The field at the cursor, or the reason why no help is available. */
 export type ExplainedField =

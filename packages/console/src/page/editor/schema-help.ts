@@ -12,11 +12,11 @@ import {
   startCompletion,
 } from "@codemirror/autocomplete";
 import { type EditorView, ViewPlugin } from "@codemirror/view";
-import type { FieldHelp, FieldList } from "../../protocol/schema.js";
-import { type DocumentType, documentTypeAt } from "../../yaml/document-type.js";
-import { findPosition, pathOfField, type YamlPosition } from "../../yaml/find-position.js";
-import type { ExplainedField } from "./field-note.js";
-import { focusableSuggestions } from "./suggestion-list.js";
+import type { FieldHelp, FieldList } from "../../protocol/schema.ts";
+import { type DocumentType, documentTypeAt } from "../../yaml/document-type.ts";
+import { findPosition, pathOfField, type YamlPosition } from "../../yaml/find-position.ts";
+import type { ExplainedField } from "./field-note.tsx";
+import { focusableSuggestions } from "./suggestion-list.ts";
 
 export interface SchemaHelp {
   /** Lists the possible fields at a path of the document at the cursor. */

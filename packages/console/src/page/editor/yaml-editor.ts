@@ -7,7 +7,7 @@ import { yaml } from "@codemirror/lang-yaml";
 import { HighlightStyle, syntaxHighlighting } from "@codemirror/language";
 import { EditorView, keymap, lineNumbers, placeholder as showPlaceholder } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
-import { type SchemaHelp, schemaHelp } from "./schema-help.js";
+import { type SchemaHelp, schemaHelp } from "./schema-help.ts";
 
 export interface YamlEditor {
   close(): void;

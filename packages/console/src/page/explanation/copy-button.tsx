@@ -1,10 +1,10 @@
 import { useSignal } from "@preact/signals";
 import { Check, Copy } from "lucide-preact";
 import type { JSX } from "preact";
-import { pageClock } from "../clock.js";
-import { ErrorNote } from "../error-note.js";
-import { Button } from "../ui/button.js";
-import { useWork } from "../use-work.js";
+import { pageClock } from "../clock.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { Button } from "../ui/button.tsx";
+import { useWork } from "../use-work.ts";
 
 interface CopyButtonProps {
   readonly text: string;

@@ -2,15 +2,15 @@
 import { type Answer, firstCause } from "@sagong/insight/why";
 import { Hourglass, Lightbulb, TriangleAlert } from "lucide-preact";
 import type { JSX } from "preact";
-import type { Explanation as ExplanationData, ObjectLocation } from "../../protocol/objects.js";
-import type { Health } from "../../protocol/table.js";
-import { past } from "../past.js";
-import { UndoButton } from "./undo-button.js";
-import { Card } from "../ui/card.js";
-import { Icon } from "../ui/icon.js";
-import { StateMark } from "../ui/state-mark.js";
-import { CopyButton } from "./copy-button.js";
-import { tabLink } from "../tab-link.js";
+import type { Explanation as ExplanationData, ObjectLocation } from "../../protocol/objects.ts";
+import type { Health } from "../../protocol/table.ts";
+import { past } from "../past.ts";
+import { UndoButton } from "./undo-button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Icon } from "../ui/icon.tsx";
+import { StateMark } from "../ui/state-mark.tsx";
+import { CopyButton } from "./copy-button.tsx";
+import { tabLink } from "../tab-link.ts";
 
 export interface SectionProps {
   readonly place: ObjectLocation;

@@ -4,8 +4,8 @@ import { formatCount } from "@sagong/base";
 import type { Outcome, WorkloadOutcome } from "@sagong/insight/fork";
 import { type Answer, firstCause } from "@sagong/insight/why";
 import type { JSX } from "preact";
-import { StateMark } from "../ui/state-mark.js";
-import { Cause } from "./explanation.js";
+import { StateMark } from "../ui/state-mark.tsx";
+import { Cause } from "./explanation.tsx";
 
 interface OutcomeSummaryProps {
   readonly changes?: readonly FieldChange[];

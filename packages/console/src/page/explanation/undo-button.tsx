@@ -2,10 +2,10 @@
 import { useSignal } from "@preact/signals";
 import { Undo2 } from "lucide-preact";
 import type { ComponentChildren, JSX } from "preact";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import { ErrorNote } from "../error-note.js";
-import { call } from "../session.js";
-import { Button } from "../ui/button.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { call } from "../session.ts";
+import { Button } from "../ui/button.tsx";
 
 interface UndoButtonProps {
   readonly place: ObjectLocation;

@@ -3,16 +3,16 @@ import { useSignal } from "@preact/signals";
 import { Menu as MenuIcon, Unplug, X } from "lucide-preact";
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect } from "preact/hooks";
-import { ErrorNote } from "../error-note.js";
-import { past } from "../past.js";
-import { route } from "../route.js";
-import { SearchButton } from "../search/search-button.js";
-import { connectionState } from "../stream.js";
-import { Button } from "../ui/button.js";
-import { Icon } from "../ui/icon.js";
-import { frameFailure, hasHistory, hasObjects } from "../frame-data.js";
-import { Navigation } from "./navigation.js";
-import { TimeControl } from "./time-control.js";
+import { ErrorNote } from "../error-note.tsx";
+import { past } from "../past.ts";
+import { route } from "../route.ts";
+import { SearchButton } from "../search/search-button.tsx";
+import { connectionState } from "../stream.ts";
+import { Button } from "../ui/button.tsx";
+import { Icon } from "../ui/icon.tsx";
+import { frameFailure, hasHistory, hasObjects } from "../frame-data.ts";
+import { Navigation } from "./navigation.tsx";
+import { TimeControl } from "./time-control.tsx";
 
 export function Frame({ children }: { readonly children: ComponentChildren }): JSX.Element {
   /** On a phone, the menu takes the place of the page. */

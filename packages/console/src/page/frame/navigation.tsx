@@ -1,15 +1,15 @@
 /** The menu: links to the main pages and to the types of objects, and the signed-in user. */
 import { ChevronRight, UserRound } from "lucide-preact";
 import type { JSX } from "preact";
-import type { ObjectType } from "../../protocol/calls.js";
-import { isCommonType, isCustomGroup, TYPE_GROUPS } from "../../search/type-groups.js";
-import { pluralOf } from "../../table/plural-of.js";
-import { route, tableLink } from "../route.js";
-import { Icon } from "../ui/icon.js";
-import { kindIcon } from "../ui/kind-icon.js";
-import { Loading } from "../ui/loading.js";
-import { cluster, frameFailure, types } from "../frame-data.js";
-import { MAIN_PAGES, type MainPage } from "../main-pages.js";
+import type { ObjectType } from "../../protocol/calls.ts";
+import { isCommonType, isCustomGroup, TYPE_GROUPS } from "../../search/type-groups.ts";
+import { pluralOf } from "../../table/plural-of.ts";
+import { route, tableLink } from "../route.ts";
+import { Icon } from "../ui/icon.tsx";
+import { kindIcon } from "../ui/kind-icon.ts";
+import { Loading } from "../ui/loading.tsx";
+import { cluster, frameFailure, types } from "../frame-data.ts";
+import { MAIN_PAGES, type MainPage } from "../main-pages.ts";
 
 /** Titles for types whose full name does not fit. */
 const SHORT_TITLES: ReadonlyMap<string, string> = new Map([

@@ -4,14 +4,14 @@ import type { Timer } from "@sagong/base";
 import { History } from "lucide-preact";
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { positionOf, sliderRange } from "../../timeline/slider-range.js";
-import { pageClock, tick } from "../clock.js";
-import { ErrorNote } from "../error-note.js";
-import { goToTime, goToNow, isTimeControlOpen, past } from "../past.js";
-import { call } from "../session.js";
-import { Button } from "../ui/button.js";
-import { Icon } from "../ui/icon.js";
-import { clockText } from "../ui/time.js";
+import { positionOf, sliderRange } from "../../timeline/slider-range.ts";
+import { pageClock, tick } from "../clock.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { goToTime, goToNow, isTimeControlOpen, past } from "../past.ts";
+import { call } from "../session.ts";
+import { Button } from "../ui/button.tsx";
+import { Icon } from "../ui/icon.tsx";
+import { clockText } from "../ui/time.tsx";
 
 /**
  * Debounce time after the last movement. A user who holds an arrow key wants only the final

@@ -3,9 +3,9 @@ import { type Signal, useSignal } from "@preact/signals";
 import { hashText } from "@sagong/base";
 import type { ComponentChildren, JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { LogLine } from "../../protocol/logs.js";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import { timeOfDayText } from "../ui/time.js";
+import type { LogLine } from "../../protocol/logs.ts";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import { timeOfDayText } from "../ui/time.tsx";
 
 interface LogLinesProps {
   readonly lines: readonly LogLine[];

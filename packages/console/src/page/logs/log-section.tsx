@@ -4,15 +4,15 @@ import { formatCount } from "@sagong/base";
 import { ScrollText, Search } from "lucide-preact";
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
-import { addLines } from "../../logs/log-buffer.js";
-import type { LogEnd, LogLine } from "../../protocol/logs.js";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import { ErrorNote } from "../error-note.js";
-import { past } from "../past.js";
-import { openSubscription } from "../stream.js";
-import { EmptyState } from "../ui/empty-state.js";
-import { Icon } from "../ui/icon.js";
-import { LogLines } from "./log-lines.js";
+import { addLines } from "../../logs/log-buffer.ts";
+import type { LogEnd, LogLine } from "../../protocol/logs.ts";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { past } from "../past.ts";
+import { openSubscription } from "../stream.ts";
+import { EmptyState } from "../ui/empty-state.tsx";
+import { Icon } from "../ui/icon.tsx";
+import { LogLines } from "./log-lines.tsx";
 
 /** Types whose objects have pods. */
 export const WITH_PODS: readonly string[] = [

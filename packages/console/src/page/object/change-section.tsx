@@ -1,20 +1,20 @@
 /** Lists the changes of an object with their authors, and offers to undo them. */
 import { History, SearchX, Trash2 } from "lucide-preact";
 import type { JSX } from "preact";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import type { ChangeMark } from "../../protocol/timeline.js";
-import { ErrorNote } from "../error-note.js";
-import { past } from "../past.js";
-import { tableLink } from "../route.js";
-import { MarkList } from "../timeline/mark-list.js";
-import { UndoButton } from "../explanation/undo-button.js";
-import { LinkButton } from "../ui/button.js";
-import { Card } from "../ui/card.js";
-import { EmptyState } from "../ui/empty-state.js";
-import { Loading } from "../ui/loading.js";
-import { clockText } from "../ui/time.js";
-import { useCall } from "../use-call.js";
-import type { SectionProps } from "../explanation/explanation.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import type { ChangeMark } from "../../protocol/timeline.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { past } from "../past.ts";
+import { tableLink } from "../route.ts";
+import { MarkList } from "../timeline/mark-list.tsx";
+import { UndoButton } from "../explanation/undo-button.tsx";
+import { LinkButton } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { EmptyState } from "../ui/empty-state.tsx";
+import { Loading } from "../ui/loading.tsx";
+import { clockText } from "../ui/time.tsx";
+import { useCall } from "../use-call.ts";
+import type { SectionProps } from "../explanation/explanation.tsx";
 
 /** Number of recent changes to show. */
 const SHOWN = 50;

@@ -1,14 +1,14 @@
 /** Edits an object: first shows what saving would change, and then saves. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
-import type { EditPlan, ObjectLocation } from "../../protocol/objects.js";
-import { ErrorNote } from "../error-note.js";
-import { call } from "../session.js";
-import { Button } from "../ui/button.js";
-import { Card } from "../ui/card.js";
-import { useWork } from "../use-work.js";
-import { EditorField } from "../editor/editor-field.js";
-import { OutcomeSummary } from "../explanation/outcome-summary.js";
+import type { EditPlan, ObjectLocation } from "../../protocol/objects.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { call } from "../session.ts";
+import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { useWork } from "../use-work.ts";
+import { EditorField } from "../editor/editor-field.tsx";
+import { OutcomeSummary } from "../explanation/outcome-summary.tsx";
 
 interface EditSectionProps {
   readonly place: ObjectLocation;

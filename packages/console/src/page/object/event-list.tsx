@@ -1,14 +1,14 @@
 import { Activity } from "lucide-preact";
 import type { JSX } from "preact";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import { ErrorNote } from "../error-note.js";
-import { EventMessage } from "../ui/event-message.js";
-import { EventReason } from "../ui/event-reason.js";
-import { Card } from "../ui/card.js";
-import { EmptyState } from "../ui/empty-state.js";
-import { Loading } from "../ui/loading.js";
-import { Time } from "../ui/time.js";
-import { useCall } from "../use-call.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { EventMessage } from "../ui/event-message.tsx";
+import { EventReason } from "../ui/event-reason.tsx";
+import { Card } from "../ui/card.tsx";
+import { EmptyState } from "../ui/empty-state.tsx";
+import { Loading } from "../ui/loading.tsx";
+import { Time } from "../ui/time.tsx";
+import { useCall } from "../use-call.ts";
 
 interface EventListProps {
   readonly place: ObjectLocation;

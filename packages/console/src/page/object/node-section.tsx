@@ -1,16 +1,16 @@
 /** Shows how much of a node its pods request, and what each of them uses. */
 import { formatCount } from "@sagong/base";
 import type { JSX } from "preact";
-import { usageText } from "../../charts/chart-scale.js";
-import type { NodeUsage, PodUsage, ResourceAmounts } from "../../protocol/nodes.js";
-import { ErrorNote } from "../error-note.js";
-import { objectLink } from "../route.js";
-import { Card } from "../ui/card.js";
-import { Gauge } from "../ui/gauge.js";
-import { Loading } from "../ui/loading.js";
-import { StateMark } from "../ui/state-mark.js";
-import { useCall } from "../use-call.js";
-import type { SectionProps } from "../explanation/explanation.js";
+import { usageText } from "../../charts/chart-scale.ts";
+import type { NodeUsage, PodUsage, ResourceAmounts } from "../../protocol/nodes.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { objectLink } from "../route.ts";
+import { Card } from "../ui/card.tsx";
+import { Gauge } from "../ui/gauge.tsx";
+import { Loading } from "../ui/loading.tsx";
+import { StateMark } from "../ui/state-mark.tsx";
+import { useCall } from "../use-call.ts";
+import type { SectionProps } from "../explanation/explanation.tsx";
 
 const MAX_PODS = 50;
 

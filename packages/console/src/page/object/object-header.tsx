@@ -1,15 +1,15 @@
 /** The name and the state of an object, with its actions. */
 import type { JSX } from "preact";
-import type { ObjectLocation, ObjectView } from "../../protocol/objects.js";
-import type { Health } from "../../protocol/table.js";
-import { type Action, actionsNamed } from "../actions/actions.js";
-import { startAction } from "../actions/start-action.js";
-import { tableLink } from "../route.js";
-import { Button } from "../ui/button.js";
-import { kindIcon } from "../ui/kind-icon.js";
-import { Menu } from "../ui/menu.js";
-import { PageHeader } from "../ui/page-header.js";
-import { StateBadge } from "../ui/state-mark.js";
+import type { ObjectLocation, ObjectView } from "../../protocol/objects.ts";
+import type { Health } from "../../protocol/table.ts";
+import { type Action, actionsNamed } from "../actions/actions.ts";
+import { startAction } from "../actions/start-action.tsx";
+import { tableLink } from "../route.ts";
+import { Button } from "../ui/button.tsx";
+import { kindIcon } from "../ui/kind-icon.ts";
+import { Menu } from "../ui/menu.tsx";
+import { PageHeader } from "../ui/page-header.tsx";
+import { StateBadge } from "../ui/state-mark.tsx";
 
 interface ObjectHeaderProps {
   readonly place: ObjectLocation;

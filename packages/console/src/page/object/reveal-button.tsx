@@ -1,6 +1,6 @@
 import { Eye, EyeOff } from "lucide-preact";
 import type { JSX } from "preact";
-import { Button } from "../ui/button.js";
+import { Button } from "../ui/button.tsx";
 
 export interface RevealProps {
   /** Whether the object is a secret whose values the browser has not received. */

@@ -6,15 +6,15 @@ import type {
   SummaryFact,
   SummarySection,
   SummaryText,
-} from "../../protocol/summary.js";
-import { shortenDigests } from "../../table/shorten-digests.js";
-import { Card } from "../ui/card.js";
-import { Facts } from "../ui/facts.js";
-import { Icon } from "../ui/icon.js";
-import { StateMark } from "../ui/state-mark.js";
-import { Time } from "../ui/time.js";
-import { CopyButton } from "../explanation/copy-button.js";
-import { tabLink } from "../tab-link.js";
+} from "../../protocol/summary.ts";
+import { shortenDigests } from "../../table/shorten-digests.ts";
+import { Card } from "../ui/card.tsx";
+import { Facts } from "../ui/facts.tsx";
+import { Icon } from "../ui/icon.tsx";
+import { StateMark } from "../ui/state-mark.tsx";
+import { Time } from "../ui/time.tsx";
+import { CopyButton } from "../explanation/copy-button.tsx";
+import { tabLink } from "../tab-link.ts";
 
 interface SummaryCardProps {
   readonly section: SummarySection;

@@ -1,16 +1,16 @@
 /** The first tab of an object's page: its state, main facts, topology, charts and settings. */
 import type { ComponentChildren, JSX } from "preact";
-import type { ObjectView } from "../../protocol/objects.js";
-import type { ObjectSummary } from "../../protocol/summary.js";
-import { UsageCharts } from "../charts/usage-charts.js";
-import { past } from "../past.js";
-import { PortSection } from "../ports/port-section.js";
-import { TopologyCard } from "../topology/topology-card.js";
-import { Card } from "../ui/card.js";
-import type { SectionProps } from "../explanation/explanation.js";
-import { NodeSection } from "./node-section.js";
-import { RevealButton, type RevealProps } from "./reveal-button.js";
-import { SummaryCard, SummaryFacts } from "./summary-card.js";
+import type { ObjectView } from "../../protocol/objects.ts";
+import type { ObjectSummary } from "../../protocol/summary.ts";
+import { UsageCharts } from "../charts/usage-charts.tsx";
+import { past } from "../past.ts";
+import { PortSection } from "../ports/port-section.tsx";
+import { TopologyCard } from "../topology/topology-card.tsx";
+import { Card } from "../ui/card.tsx";
+import type { SectionProps } from "../explanation/explanation.tsx";
+import { NodeSection } from "./node-section.tsx";
+import { RevealButton, type RevealProps } from "./reveal-button.tsx";
+import { SummaryCard, SummaryFacts } from "./summary-card.tsx";
 
 interface SummaryTabProps extends SectionProps, RevealProps {
   readonly view: ObjectView;

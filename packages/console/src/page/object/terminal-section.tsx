@@ -1,13 +1,13 @@
 /** Opens shells in the containers of an object's pods. */
 import { SquareTerminal } from "lucide-preact";
 import type { JSX } from "preact";
-import { ErrorNote } from "../error-note.js";
-import { openShell } from "../terminal/open-shells.js";
-import { Button } from "../ui/button.js";
-import { EmptyState } from "../ui/empty-state.js";
-import { Loading } from "../ui/loading.js";
-import { useCall } from "../use-call.js";
-import type { SectionProps } from "../explanation/explanation.js";
+import { ErrorNote } from "../error-note.tsx";
+import { openShell } from "../terminal/open-shells.ts";
+import { Button } from "../ui/button.tsx";
+import { EmptyState } from "../ui/empty-state.tsx";
+import { Loading } from "../ui/loading.tsx";
+import { useCall } from "../use-call.ts";
+import type { SectionProps } from "../explanation/explanation.tsx";
 
 export function TerminalSection({ place, version }: SectionProps): JSX.Element {
   const { output, error } = useCall("containers", place, version).value;

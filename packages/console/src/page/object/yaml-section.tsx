@@ -1,11 +1,11 @@
 /** The object as YAML, in colour. */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import { colourYaml } from "../../yaml/colour-yaml.js";
-import { Card } from "../ui/card.js";
-import { CopyButton } from "../explanation/copy-button.js";
-import { RevealButton, type RevealProps } from "./reveal-button.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import { colourYaml } from "../../yaml/colour-yaml.ts";
+import { Card } from "../ui/card.tsx";
+import { CopyButton } from "../explanation/copy-button.tsx";
+import { RevealButton, type RevealProps } from "./reveal-button.tsx";
 
 interface YamlSectionProps extends RevealProps {
   readonly place: ObjectLocation;

@@ -1,12 +1,12 @@
 /** Lists objects that users have deleted, and offers to restore them. */
 import type { JSX } from "preact";
-import { tick } from "../clock.js";
-import { ErrorNote } from "../error-note.js";
-import { deletionText } from "../object/change-section.js";
-import { objectLink } from "../route.js";
-import { UndoButton } from "../explanation/undo-button.js";
-import { Card } from "../ui/card.js";
-import { useCall } from "../use-call.js";
+import { tick } from "../clock.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { deletionText } from "../object/change-section.tsx";
+import { objectLink } from "../route.ts";
+import { UndoButton } from "../explanation/undo-button.tsx";
+import { Card } from "../ui/card.tsx";
+import { useCall } from "../use-call.ts";
 
 /** Refresh interval. The request is expensive for the server, and users rarely delete objects. */
 const REFRESH_MS = 60_000;

@@ -1,16 +1,16 @@
 /** The latest changes by people and programs. */
 import type { JSX } from "preact";
-import { tick } from "../clock.js";
-import { ErrorNote } from "../error-note.js";
-import { hasHistory, TRACES_REFRESH_MS } from "../frame-data.js";
-import { tableLink, TIMELINE } from "../route.js";
-import { LinkButton } from "../ui/button.js";
-import { Card } from "../ui/card.js";
-import { Icon } from "../ui/icon.js";
-import { kindIcon } from "../ui/kind-icon.js";
-import { Time } from "../ui/time.js";
-import { useCall } from "../use-call.js";
-import { SubjectLink } from "./subject-link.js";
+import { tick } from "../clock.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { hasHistory, TRACES_REFRESH_MS } from "../frame-data.ts";
+import { tableLink, TIMELINE } from "../route.ts";
+import { LinkButton } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Icon } from "../ui/icon.tsx";
+import { kindIcon } from "../ui/kind-icon.ts";
+import { Time } from "../ui/time.tsx";
+import { useCall } from "../use-call.ts";
+import { SubjectLink } from "./subject-link.tsx";
 
 const REFRESH_MS = 5_000;
 

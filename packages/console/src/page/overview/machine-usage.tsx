@@ -1,11 +1,11 @@
 /** Gauges of the machines' CPU, memory and disk. */
 import { usageText } from "@sagong/insight/state";
 import type { JSX } from "preact";
-import { tick } from "../clock.js";
-import { ErrorNote } from "../error-note.js";
-import { Card } from "../ui/card.js";
-import { Gauge } from "../ui/gauge.js";
-import { useCall } from "../use-call.js";
+import { tick } from "../clock.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { Card } from "../ui/card.tsx";
+import { Gauge } from "../ui/gauge.tsx";
+import { useCall } from "../use-call.ts";
 
 const REFRESH_MS = 15_000;
 const LABELS = { cpu: "CPU", memory: "Memory", disk: "Disk" };

@@ -1,11 +1,11 @@
 /** Counts the objects of the main types, and the unhealthy ones among them. The counts are live. */
 import type { JSX } from "preact";
-import type { ObjectType } from "../../protocol/calls.js";
-import { pluralOf } from "../../table/plural-of.js";
-import { tableLink } from "../route.js";
-import { useTable } from "../use-table.js";
-import { Icon } from "../ui/icon.js";
-import { kindIcon } from "../ui/kind-icon.js";
+import type { ObjectType } from "../../protocol/calls.ts";
+import { pluralOf } from "../../table/plural-of.ts";
+import { tableLink } from "../route.ts";
+import { useTable } from "../use-table.ts";
+import { Icon } from "../ui/icon.tsx";
+import { kindIcon } from "../ui/kind-icon.ts";
 
 const TYPES: readonly string[] = ["nodes", "deployments.apps", "pods", "persistentvolumeclaims"];
 const SHORT_TITLES: Readonly<Record<string, string>> = { PersistentVolumeClaim: "Claims" };

@@ -4,11 +4,11 @@
  */
 import { Database } from "lucide-preact";
 import type { JSX } from "preact";
-import { tick } from "../clock.js";
-import { STORE, tableLink } from "../route.js";
-import { Card } from "../ui/card.js";
-import { StateMark } from "../ui/state-mark.js";
-import { useCall } from "../use-call.js";
+import { tick } from "../clock.ts";
+import { STORE, tableLink } from "../route.ts";
+import { Card } from "../ui/card.tsx";
+import { StateMark } from "../ui/state-mark.tsx";
+import { useCall } from "../use-call.ts";
 
 const REFRESH_MS = 5_000;
 

@@ -1,6 +1,6 @@
 import type { AnswerSubject } from "@sagong/insight/why";
 import type { ComponentChildren, JSX } from "preact";
-import { objectLink } from "../route.js";
+import { objectLink } from "../route.ts";
 
 interface SubjectLinkProps {
   /** Without a subject, there is only the text. */

@@ -5,14 +5,14 @@
 import { useSignal } from "@preact/signals";
 import { ExternalLink, X } from "lucide-preact";
 import type { JSX } from "preact";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import { ErrorNote } from "../error-note.js";
-import { WITH_PODS } from "../logs/log-section.js";
-import { call } from "../session.js";
-import { Button } from "../ui/button.js";
-import { Card } from "../ui/card.js";
-import { useCall } from "../use-call.js";
-import { useWork } from "../use-work.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { WITH_PODS } from "../logs/log-section.tsx";
+import { call } from "../session.ts";
+import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { useCall } from "../use-call.ts";
+import { useWork } from "../use-work.ts";
 
 export function PortSection({ place }: { readonly place: ObjectLocation }): JSX.Element | null {
   return WITH_PODS.includes(place.type) ? <Ports place={place} /> : null;

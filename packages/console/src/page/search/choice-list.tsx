@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { useLayoutEffect } from "preact/hooks";
-import { Icon } from "../ui/icon.js";
-import type { Choice } from "./choices.js";
+import { Icon } from "../ui/icon.tsx";
+import type { Choice } from "./choices.ts";
 
 interface ChoiceListProps {
   readonly choices: readonly Choice[];

@@ -1,16 +1,16 @@
 /** The entries that the search offers for a text. */
 import { History, type LucideIcon } from "lucide-preact";
-import type { FoundObject } from "../../protocol/search.js";
-import { isCommonType, isCustomGroup, typeRank } from "../../search/type-groups.js";
-import { pluralOf } from "../../table/plural-of.js";
-import { CREATE_ACTION } from "../actions/actions.js";
-import { startAction } from "../actions/start-action.js";
-import { hasHistory, types } from "../frame-data.js";
-import { MAIN_PAGES } from "../main-pages.js";
-import { isTimeControlOpen, past } from "../past.js";
-import { objectLink, tableLink } from "../route.js";
-import { kindIcon } from "../ui/kind-icon.js";
-import type { Verb } from "./verbs.js";
+import type { FoundObject } from "../../protocol/search.ts";
+import { isCommonType, isCustomGroup, typeRank } from "../../search/type-groups.ts";
+import { pluralOf } from "../../table/plural-of.ts";
+import { CREATE_ACTION } from "../actions/actions.ts";
+import { startAction } from "../actions/start-action.tsx";
+import { hasHistory, types } from "../frame-data.ts";
+import { MAIN_PAGES } from "../main-pages.ts";
+import { isTimeControlOpen, past } from "../past.ts";
+import { objectLink, tableLink } from "../route.ts";
+import { kindIcon } from "../ui/kind-icon.ts";
+import type { Verb } from "./verbs.ts";
 
 export interface Choice {
   readonly section: "Actions" | "Pages" | "Objects";

@@ -1,8 +1,8 @@
 import { signal } from "@preact/signals";
 import { Search } from "lucide-preact";
 import type { JSX } from "preact";
-import { Icon } from "../ui/icon.js";
-import { SearchDialog } from "./search-dialog.js";
+import { Icon } from "../ui/icon.tsx";
+import { SearchDialog } from "./search-dialog.tsx";
 
 const isOpen = signal(false);
 const SHORTCUT = /Mac|iPhone|iPad/.test(navigator.userAgent) ? "⌘ K" : "Ctrl K";

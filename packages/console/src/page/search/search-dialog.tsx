@@ -3,16 +3,16 @@ import { useSignal } from "@preact/signals";
 import { Search } from "lucide-preact";
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo } from "preact/hooks";
-import { splitVerb } from "../../search/split-verb.js";
-import { refreshFrameData, types } from "../frame-data.js";
-import { Button } from "../ui/button.js";
-import { Icon } from "../ui/icon.js";
-import { useModal } from "../ui/use-modal.js";
-import { ChoiceList, choiceId } from "./choice-list.js";
-import { type Choice, fixedChoices, objectChoice } from "./choices.js";
-import { SearchNotes } from "./search-notes.js";
-import { type FoundObjects, useFoundObjects } from "./use-found-objects.js";
-import { listVerbs } from "./verbs.js";
+import { splitVerb } from "../../search/split-verb.ts";
+import { refreshFrameData, types } from "../frame-data.ts";
+import { Button } from "../ui/button.tsx";
+import { Icon } from "../ui/icon.tsx";
+import { useModal } from "../ui/use-modal.ts";
+import { ChoiceList, choiceId } from "./choice-list.tsx";
+import { type Choice, fixedChoices, objectChoice } from "./choices.ts";
+import { SearchNotes } from "./search-notes.tsx";
+import { type FoundObjects, useFoundObjects } from "./use-found-objects.ts";
+import { listVerbs } from "./verbs.ts";
 
 const MAX_LENGTH = 400;
 

@@ -1,7 +1,7 @@
 import { formatCount } from "@sagong/base";
 import type { JSX } from "preact";
-import { ErrorNote } from "../error-note.js";
-import type { FoundObjects } from "./use-found-objects.js";
+import { ErrorNote } from "../error-note.tsx";
+import type { FoundObjects } from "./use-found-objects.ts";
 
 interface SearchNotesProps {
   readonly found: FoundObjects;

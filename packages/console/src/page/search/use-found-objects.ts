@@ -1,10 +1,10 @@
 import { useSignal } from "@preact/signals";
 import type { Timer } from "@sagong/base";
 import { useEffect } from "preact/hooks";
-import type { SearchQuery, SearchResult } from "../../protocol/search.js";
-import { pageClock } from "../clock.js";
-import { past } from "../past.js";
-import { call } from "../session.js";
+import type { SearchQuery, SearchResult } from "../../protocol/search.ts";
+import { pageClock } from "../clock.ts";
+import { past } from "../past.ts";
+import { call } from "../session.ts";
 
 export interface FoundObjects extends SearchResult {
   /** False while the objects still belong to an earlier query. */

@@ -1,11 +1,11 @@
 /** The things that a search can do with an object: `restart web`, `logs of api`. */
 import { type LucideIcon, ScrollText, SquareTerminal } from "lucide-preact";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import { actionsOf } from "../actions/actions.js";
-import { startAction } from "../actions/start-action.js";
-import { types } from "../frame-data.js";
-import { type ObjectTab, tabLink } from "../tab-link.js";
-import { past } from "../past.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import { actionsOf } from "../actions/actions.ts";
+import { startAction } from "../actions/start-action.tsx";
+import { types } from "../frame-data.ts";
+import { type ObjectTab, tabLink } from "../tab-link.ts";
+import { past } from "../past.ts";
 
 export interface Verb {
   /** The words that a search can begin with. */

@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
-import { Button } from "../ui/button.js";
-import { Dialog } from "../ui/dialog.js";
+import { Button } from "../ui/button.tsx";
+import { Dialog } from "../ui/dialog.tsx";
 
 interface ConfirmationProps {
   readonly question: string;

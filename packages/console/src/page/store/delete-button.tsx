@@ -1,11 +1,11 @@
 import { useSignal } from "@preact/signals";
 import { Trash2 } from "lucide-preact";
 import type { JSX } from "preact";
-import type { StoredValue } from "../../protocol/store.js";
-import { ErrorNote } from "../error-note.js";
-import { call } from "../session.js";
-import { Button } from "../ui/button.js";
-import { Confirmation } from "./confirmation.js";
+import type { StoredValue } from "../../protocol/store.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { call } from "../session.ts";
+import { Button } from "../ui/button.tsx";
+import { Confirmation } from "./confirmation.tsx";
 
 interface DeleteButtonProps {
   readonly value: StoredValue;

@@ -2,11 +2,11 @@
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
-import type { KeyEvent, KeyRange } from "../../protocol/store.js";
-import { ErrorNote } from "../error-note.js";
-import { STORE, tableLink } from "../route.js";
-import { openSubscription } from "../stream.js";
-import { sizeText } from "./size-text.js";
+import type { KeyEvent, KeyRange } from "../../protocol/store.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { STORE, tableLink } from "../route.ts";
+import { openSubscription } from "../stream.ts";
+import { sizeText } from "./size-text.ts";
 
 const MAX_EVENTS = 200;
 

@@ -3,12 +3,12 @@
  */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
-import type { StoredValue } from "../../protocol/store.js";
-import { ErrorNote } from "../error-note.js";
-import { STORE, tableLink } from "../route.js";
-import { call } from "../session.js";
-import { Button } from "../ui/button.js";
-import { Confirmation } from "./confirmation.js";
+import type { StoredValue } from "../../protocol/store.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { STORE, tableLink } from "../route.ts";
+import { call } from "../session.ts";
+import { Button } from "../ui/button.tsx";
+import { Confirmation } from "./confirmation.tsx";
 
 interface KeyEditorProps {
   readonly name: string;

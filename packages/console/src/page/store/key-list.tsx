@@ -5,18 +5,18 @@
 import { useSignal } from "@preact/signals";
 import { Folder, KeyRound, Radio, Search, SearchX } from "lucide-preact";
 import type { JSX } from "preact";
-import type { KeyPage, KeyRow } from "../../protocol/store.js";
-import { ErrorNote } from "../error-note.js";
-import { changeSettings, type Route, STORE, tableLink } from "../route.js";
-import { Button, LinkButton } from "../ui/button.js";
-import { Card } from "../ui/card.js";
-import { EmptyState } from "../ui/empty-state.js";
-import { Icon } from "../ui/icon.js";
-import { Loading } from "../ui/loading.js";
-import { Breadcrumbs } from "../ui/page-header.js";
-import { useCall } from "../use-call.js";
-import { FollowedChanges } from "./followed-changes.js";
-import { keyPath } from "./key-path.js";
+import type { KeyPage, KeyRow } from "../../protocol/store.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { changeSettings, type Route, STORE, tableLink } from "../route.ts";
+import { Button, LinkButton } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { EmptyState } from "../ui/empty-state.tsx";
+import { Icon } from "../ui/icon.tsx";
+import { Loading } from "../ui/loading.tsx";
+import { Breadcrumbs } from "../ui/page-header.tsx";
+import { useCall } from "../use-call.ts";
+import { FollowedChanges } from "./followed-changes.tsx";
+import { keyPath } from "./key-path.ts";
 
 export function KeyList({ settings }: Pick<Route, "settings">): JSX.Element {
   const { from = "", to, next, follow } = settings;

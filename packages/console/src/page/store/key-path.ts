@@ -1,5 +1,5 @@
-import { STORE, tableLink } from "../route.js";
-import type { Breadcrumb } from "../ui/page-header.js";
+import { STORE, tableLink } from "../route.ts";
+import type { Breadcrumb } from "../ui/page-header.tsx";
 
 /** Links to the folders above a key or a folder. */
 export function keyPath(name: string): readonly Breadcrumb[] {

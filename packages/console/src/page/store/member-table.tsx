@@ -1,13 +1,13 @@
 /** Table of the store's members: the leader, the lag of the other members, and alarms. */
 import type { JSX } from "preact";
-import { tick } from "../clock.js";
-import { ErrorNote } from "../error-note.js";
-import { Card } from "../ui/card.js";
-import { Loading } from "../ui/loading.js";
-import { StateMark } from "../ui/state-mark.js";
-import { useCall } from "../use-call.js";
-import type { StoreMember } from "../../protocol/store.js";
-import { sizeText } from "./size-text.js";
+import { tick } from "../clock.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { Card } from "../ui/card.tsx";
+import { Loading } from "../ui/loading.tsx";
+import { StateMark } from "../ui/state-mark.tsx";
+import { useCall } from "../use-call.ts";
+import type { StoreMember } from "../../protocol/store.ts";
+import { sizeText } from "./size-text.ts";
 
 const REFRESH_MS = 3_000;
 

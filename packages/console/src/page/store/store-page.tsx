@@ -4,15 +4,15 @@
  */
 import { Database, Plus } from "lucide-preact";
 import type { JSX } from "preact";
-import { past } from "../past.js";
-import { type Route, STORE, tableLink } from "../route.js";
-import { LinkButton } from "../ui/button.js";
-import { PageHeader } from "../ui/page-header.js";
-import { KeyEditor } from "./key-editor.js";
-import { KeyList } from "./key-list.js";
-import { KeyPage } from "./key-page.js";
-import { keyPath } from "./key-path.js";
-import { MemberTable } from "./member-table.js";
+import { past } from "../past.ts";
+import { type Route, STORE, tableLink } from "../route.ts";
+import { LinkButton } from "../ui/button.tsx";
+import { PageHeader } from "../ui/page-header.tsx";
+import { KeyEditor } from "./key-editor.tsx";
+import { KeyList } from "./key-list.tsx";
+import { KeyPage } from "./key-page.tsx";
+import { keyPath } from "./key-path.ts";
+import { MemberTable } from "./member-table.tsx";
 
 export function StorePage({ settings }: Pick<Route, "settings">): JSX.Element {
   const { key, create, from = "/" } = settings;

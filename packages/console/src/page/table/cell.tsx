@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
-import type { Cell } from "../../protocol/table.js";
-import { Time } from "../ui/time.js";
+import type { Cell } from "../../protocol/table.ts";
+import { Time } from "../ui/time.tsx";
 
 /** Text of kubectl for a missing value. */
 const NOTHING = "<none>";

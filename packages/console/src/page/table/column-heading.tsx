@@ -1,7 +1,7 @@
 import { ArrowDown, ArrowUp } from "lucide-preact";
 import type { JSX } from "preact";
-import type { TableSort } from "../../protocol/table.js";
-import { Icon } from "../ui/icon.js";
+import type { TableSort } from "../../protocol/table.ts";
+import { Icon } from "../ui/icon.tsx";
 
 export interface Sorting {
   readonly sort: TableSort | undefined;

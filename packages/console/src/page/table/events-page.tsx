@@ -5,20 +5,20 @@
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { Cell, TableRow } from "../../protocol/table.js";
-import { ErrorNote } from "../error-note.js";
-import { types } from "../frame-data.js";
-import { objectLink } from "../route.js";
-import { Button } from "../ui/button.js";
-import { Icon } from "../ui/icon.js";
-import { kindIcon } from "../ui/kind-icon.js";
-import { Time } from "../ui/time.js";
-import { ColumnHeading } from "./column-heading.js";
-import { EventMessage } from "../ui/event-message.js";
-import { EventReason } from "../ui/event-reason.js";
-import { NoRows } from "./no-rows.js";
-import { queryOf, sortBy, TableHeader, type TablePageProps } from "./table-header.js";
-import { useTable } from "../use-table.js";
+import type { Cell, TableRow } from "../../protocol/table.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { types } from "../frame-data.ts";
+import { objectLink } from "../route.ts";
+import { Button } from "../ui/button.tsx";
+import { Icon } from "../ui/icon.tsx";
+import { kindIcon } from "../ui/kind-icon.ts";
+import { Time } from "../ui/time.tsx";
+import { ColumnHeading } from "./column-heading.tsx";
+import { EventMessage } from "../ui/event-message.tsx";
+import { EventReason } from "../ui/event-reason.tsx";
+import { NoRows } from "./no-rows.tsx";
+import { queryOf, sortBy, TableHeader, type TablePageProps } from "./table-header.tsx";
+import { useTable } from "../use-table.ts";
 
 export const EVENT_TYPES: readonly string[] = ["events", "events.events.k8s.io"];
 

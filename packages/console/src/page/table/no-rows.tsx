@@ -1,16 +1,16 @@
 /** Takes the place of a table's rows while there are none, and says what to do. */
 import { CircleCheck, SearchX, Unplug } from "lucide-preact";
 import type { JSX } from "preact";
-import { CREATE_ACTION } from "../actions/actions.js";
-import { startAction } from "../actions/start-action.js";
-import { past } from "../past.js";
-import { changeSettings } from "../route.js";
-import { Button } from "../ui/button.js";
-import { EmptyState } from "../ui/empty-state.js";
-import { kindIcon } from "../ui/kind-icon.js";
-import { Loading } from "../ui/loading.js";
-import { queryOf, type TablePageProps } from "./table-header.js";
-import type { TableContent } from "../use-table.js";
+import { CREATE_ACTION } from "../actions/actions.ts";
+import { startAction } from "../actions/start-action.tsx";
+import { past } from "../past.ts";
+import { changeSettings } from "../route.ts";
+import { Button } from "../ui/button.tsx";
+import { EmptyState } from "../ui/empty-state.tsx";
+import { kindIcon } from "../ui/kind-icon.ts";
+import { Loading } from "../ui/loading.tsx";
+import { queryOf, type TablePageProps } from "./table-header.tsx";
+import type { TableContent } from "../use-table.ts";
 
 /** Says what the objects of a type are for. */
 const PURPOSES: ReadonlyMap<string, string> = new Map([

@@ -1,11 +1,11 @@
 /** One row of a table: its checkbox, its state, the link to the object, and the other cells. */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import type { Cell, TableRow } from "../../protocol/table.js";
-import type { FittedColumn } from "../../table/fit-columns.js";
-import { objectLink } from "../route.js";
-import { StateMark } from "../ui/state-mark.js";
-import { CellText } from "./cell.js";
+import type { Cell, TableRow } from "../../protocol/table.ts";
+import type { FittedColumn } from "../../table/fit-columns.ts";
+import { objectLink } from "../route.ts";
+import { StateMark } from "../ui/state-mark.tsx";
+import { CellText } from "./cell.tsx";
 
 interface ObjectRowProps {
   readonly type: string;

@@ -5,13 +5,13 @@
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
 import { useCallback, useLayoutEffect, useMemo, useRef } from "preact/hooks";
-import type { TableSort } from "../../protocol/table.js";
-import { fitColumns, type FittedColumn } from "../../table/fit-columns.js";
-import { ColumnHeading } from "./column-heading.js";
-import { ObjectRow } from "./object-row.js";
-import { useScrollMark } from "./use-scroll-mark.js";
-import type { RowSelection } from "./use-selection.js";
-import type { TableContent } from "../use-table.js";
+import type { TableSort } from "../../protocol/table.ts";
+import { fitColumns, type FittedColumn } from "../../table/fit-columns.ts";
+import { ColumnHeading } from "./column-heading.tsx";
+import { ObjectRow } from "./object-row.tsx";
+import { useScrollMark } from "./use-scroll-mark.ts";
+import type { RowSelection } from "./use-selection.ts";
+import type { TableContent } from "../use-table.ts";
 
 const ROW_PX = 36;
 /** Width of the column with the checkboxes, in a wide and in a narrow table. */

@@ -1,9 +1,9 @@
 import { X } from "lucide-preact";
 import type { JSX } from "preact";
-import { actionsOf } from "../actions/actions.js";
-import { startAction } from "../actions/start-action.js";
-import { Button } from "../ui/button.js";
-import type { RowSelection } from "./use-selection.js";
+import { actionsOf } from "../actions/actions.ts";
+import { startAction } from "../actions/start-action.tsx";
+import { Button } from "../ui/button.tsx";
+import type { RowSelection } from "./use-selection.ts";
 
 interface SelectionBarProps {
   readonly type: string;

@@ -1,19 +1,19 @@
 /** The top of a table's page: its title and count, the filters, and the button to create an object. */
 import { Plus, Search, TriangleAlert } from "lucide-preact";
 import type { JSX } from "preact";
-import type { TableQuery } from "../../protocol/table.js";
-import { CREATE_ACTION } from "../actions/actions.js";
-import { startAction } from "../actions/start-action.js";
-import { nowMs, past } from "../past.js";
-import { changeSettings, type Route } from "../route.js";
-import { connectionState } from "../stream.js";
-import { Button } from "../ui/button.js";
-import { Icon } from "../ui/icon.js";
-import { kindIcon } from "../ui/kind-icon.js";
-import { PageHeader } from "../ui/page-header.js";
-import type { Sorting } from "./column-heading.js";
-import { NamespaceChoice } from "../namespace-choice.js";
-import type { TableContent } from "../use-table.js";
+import type { TableQuery } from "../../protocol/table.ts";
+import { CREATE_ACTION } from "../actions/actions.ts";
+import { startAction } from "../actions/start-action.tsx";
+import { nowMs, past } from "../past.ts";
+import { changeSettings, type Route } from "../route.ts";
+import { connectionState } from "../stream.ts";
+import { Button } from "../ui/button.tsx";
+import { Icon } from "../ui/icon.tsx";
+import { kindIcon } from "../ui/kind-icon.ts";
+import { PageHeader } from "../ui/page-header.tsx";
+import type { Sorting } from "./column-heading.tsx";
+import { NamespaceChoice } from "../namespace-choice.tsx";
+import type { TableContent } from "../use-table.ts";
 
 export interface TablePageProps extends Pick<Route, "type" | "settings"> {
   readonly title: string;

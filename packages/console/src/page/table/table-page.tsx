@@ -1,13 +1,13 @@
 /** The page for all objects of a type: a table with filters, and actions for its selected rows. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
-import { ErrorNote } from "../error-note.js";
-import { NoRows } from "./no-rows.js";
-import { ObjectTable } from "./object-table.js";
-import { SelectionBar } from "./selection-bar.js";
-import { queryOf, sortBy, TableHeader, type TablePageProps } from "./table-header.js";
-import { useSelection } from "./use-selection.js";
-import { useTable } from "../use-table.js";
+import { ErrorNote } from "../error-note.tsx";
+import { NoRows } from "./no-rows.tsx";
+import { ObjectTable } from "./object-table.tsx";
+import { SelectionBar } from "./selection-bar.tsx";
+import { queryOf, sortBy, TableHeader, type TablePageProps } from "./table-header.tsx";
+import { useSelection } from "./use-selection.ts";
+import { useTable } from "../use-table.ts";
 
 const FIRST_ROWS = 60;
 

@@ -1,6 +1,6 @@
 /** Marks an element while it scrolls, so that its style can leave out costly effects. */
 import { useRef } from "preact/hooks";
-import { pageClock } from "../clock.js";
+import { pageClock } from "../clock.ts";
 
 const REST_MS = 150;
 

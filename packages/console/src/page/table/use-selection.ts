@@ -1,9 +1,9 @@
 /** The selected rows of a table. They are known by name, so they stay selected while rows move. */
 import { useSignal } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import type { TableRow } from "../../protocol/table.js";
-import type { TableContent } from "../use-table.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import type { TableRow } from "../../protocol/table.ts";
+import type { TableContent } from "../use-table.ts";
 
 export interface RowSelection {
   readonly places: readonly ObjectLocation[];

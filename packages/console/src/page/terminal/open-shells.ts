@@ -1,6 +1,6 @@
 /** The shells that are open on this page. They stay open while the user looks at other pages. */
 import { type ReadonlySignal, signal } from "@preact/signals";
-import type { ObjectLocation } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
 
 export interface ShellTab {
   readonly id: number;

@@ -5,12 +5,12 @@
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import type { ShellUpdate } from "../../protocol/terminal.js";
-import { ErrorNote } from "../error-note.js";
-import { type SubscriptionHandle, openSubscription } from "../stream.js";
-import type { ShellTab } from "./open-shells.js";
-import type { PodTerminal } from "./pod-terminal.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import type { ShellUpdate } from "../../protocol/terminal.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { type SubscriptionHandle, openSubscription } from "../stream.ts";
+import type { ShellTab } from "./open-shells.ts";
+import type { PodTerminal } from "./pod-terminal.ts";
 
 interface ShellViewProps {
   readonly choice: ShellTab;
@@ -25,7 +25,7 @@ export function ShellView({ choice, isVisible }: ShellViewProps): JSX.Element {
     let connection: ShellConnection | undefined;
     let isClosed = false;
     const open = async (): Promise<void> => {
-      const { openPodTerminal } = await import("./pod-terminal.js");
+      const { openPodTerminal } = await import("./pod-terminal.ts");
       if (!frame.current || isClosed) return;
       terminal.current = openPodTerminal(frame.current, {
         onInput: (text) => connection?.type(text),

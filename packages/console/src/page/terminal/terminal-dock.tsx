@@ -1,9 +1,9 @@
 /** The open shells, below every page of the console. */
 import { ChevronDown, SquareTerminal, X } from "lucide-preact";
 import type { JSX } from "preact";
-import { Button } from "../ui/button.js";
-import { closeShell, currentShell, openShells, showShell } from "./open-shells.js";
-import { ShellView } from "./shell-view.js";
+import { Button } from "../ui/button.tsx";
+import { closeShell, currentShell, openShells, showShell } from "./open-shells.ts";
+import { ShellView } from "./shell-view.tsx";
 
 export function TerminalDock(): JSX.Element | null {
   const shells = openShells.value;

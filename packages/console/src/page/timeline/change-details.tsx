@@ -2,15 +2,15 @@
 import { useSignal } from "@preact/signals";
 import { History, Undo2 } from "lucide-preact";
 import type { JSX } from "preact";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import type { ChangeMark, Rollout } from "../../protocol/timeline.js";
-import { shortenDigests } from "../../table/shorten-digests.js";
-import { ErrorNote } from "../error-note.js";
-import { hasHistory } from "../frame-data.js";
-import { goToTime } from "../past.js";
-import { Button } from "../ui/button.js";
-import { UndoButton } from "../explanation/undo-button.js";
-import type { IncidentStart } from "./undo-since-dialog.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import type { ChangeMark, Rollout } from "../../protocol/timeline.ts";
+import { shortenDigests } from "../../table/shorten-digests.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { hasHistory } from "../frame-data.ts";
+import { goToTime } from "../past.ts";
+import { Button } from "../ui/button.tsx";
+import { UndoButton } from "../explanation/undo-button.tsx";
+import type { IncidentStart } from "./undo-since-dialog.tsx";
 
 interface ChangeDetailsProps {
   readonly place: ObjectLocation;

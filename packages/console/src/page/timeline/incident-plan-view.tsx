@@ -1,10 +1,10 @@
 /** The plan for the undo of an incident: its steps, its conflicts, and its effect on pods. */
 import { formatCount } from "@sagong/base";
 import type { ComponentChildren, JSX } from "preact";
-import type { IncidentPlan, IncidentRequest, IncidentStep } from "../../protocol/timeline.js";
-import { ErrorNote } from "../error-note.js";
-import { OutcomeSummary } from "../explanation/outcome-summary.js";
-import { Button } from "../ui/button.js";
+import type { IncidentPlan, IncidentRequest, IncidentStep } from "../../protocol/timeline.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { OutcomeSummary } from "../explanation/outcome-summary.tsx";
+import { Button } from "../ui/button.tsx";
 
 interface IncidentPlanViewProps {
   readonly plan: IncidentPlan;

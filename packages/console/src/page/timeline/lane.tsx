@@ -2,11 +2,11 @@
  * The timeline lane of one object. Bars show its health. Marks show changes, warnings and restarts.
  */
 import type { JSX } from "preact";
-import type { HealthPeriod, TimelineMark, TimelineRow } from "../../protocol/timeline.js";
-import { groupMarks, groupText, type MarkGroup } from "../../timeline/group-marks.js";
-import type { TimeView } from "../../timeline/time-view.js";
-import { past } from "../past.js";
-import { markText, timeText } from "./mark-text.js";
+import type { HealthPeriod, TimelineMark, TimelineRow } from "../../protocol/timeline.ts";
+import { groupMarks, groupText, type MarkGroup } from "../../timeline/group-marks.ts";
+import type { TimeView } from "../../timeline/time-view.ts";
+import { past } from "../past.ts";
+import { markText, timeText } from "./mark-text.ts";
 
 /** Width of a mark, which is also the smallest distance between two marks. */
 const MARK_PX = 24;

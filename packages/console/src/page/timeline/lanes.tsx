@@ -2,16 +2,16 @@
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { TimelineRow } from "../../protocol/timeline.js";
-import { ticksOf, type TimeView } from "../../timeline/time-view.js";
-import { objectLink } from "../route.js";
-import { Icon } from "../ui/icon.js";
-import { kindIcon } from "../ui/kind-icon.js";
-import { timeOfDayText } from "../ui/time.js";
-import { groupsOf, Lane, type LaneRange, shareOf } from "./lane.js";
-import { MarkList } from "./mark-list.js";
-import type { IncidentStart } from "./undo-since-dialog.js";
-import { useDragSelection } from "./use-drag-selection.js";
+import type { TimelineRow } from "../../protocol/timeline.ts";
+import { ticksOf, type TimeView } from "../../timeline/time-view.ts";
+import { objectLink } from "../route.ts";
+import { Icon } from "../ui/icon.tsx";
+import { kindIcon } from "../ui/kind-icon.ts";
+import { timeOfDayText } from "../ui/time.tsx";
+import { groupsOf, Lane, type LaneRange, shareOf } from "./lane.tsx";
+import { MarkList } from "./mark-list.tsx";
+import type { IncidentStart } from "./undo-since-dialog.tsx";
+import { useDragSelection } from "./use-drag-selection.ts";
 
 /** Least distance between two labels of the axis. */
 const TICK_PX = 64;

@@ -4,18 +4,18 @@
  */
 import { ChevronRight } from "lucide-preact";
 import type { JSX } from "preact";
-import type { ObjectLocation } from "../../protocol/objects.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
 import type {
   ChangeMark,
   RestartMark,
   TimelineMark,
   WarningMark,
-} from "../../protocol/timeline.js";
-import { objectLink } from "../route.js";
-import { Icon } from "../ui/icon.js";
-import { ChangeDetails } from "./change-details.js";
-import { changeText, objectText, timeText } from "./mark-text.js";
-import type { IncidentStart } from "./undo-since-dialog.js";
+} from "../../protocol/timeline.ts";
+import { objectLink } from "../route.ts";
+import { Icon } from "../ui/icon.tsx";
+import { ChangeDetails } from "./change-details.tsx";
+import { changeText, objectText, timeText } from "./mark-text.ts";
+import type { IncidentStart } from "./undo-since-dialog.tsx";
 
 interface MarkListProps {
   /** The object to which the changes belong. */

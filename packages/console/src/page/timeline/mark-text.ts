@@ -1,6 +1,6 @@
 /** Describes a mark of the timeline in one line. */
-import type { ChangeMark, MarkedObject, TimelineMark } from "../../protocol/timeline.js";
-import { clockText } from "../ui/time.js";
+import type { ChangeMark, MarkedObject, TimelineMark } from "../../protocol/timeline.ts";
+import { clockText } from "../ui/time.tsx";
 
 export function markText(mark: TimelineMark): string {
   const at = timeText(mark.atMs);

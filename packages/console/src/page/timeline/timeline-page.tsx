@@ -2,24 +2,24 @@
 import { useSignal } from "@preact/signals";
 import { ChartGantt, Undo2 } from "lucide-preact";
 import type { JSX } from "preact";
-import type { Timeline } from "../../protocol/timeline.js";
-import { latestIncident } from "../../timeline/latest-incident.js";
-import { fitToData, keepWithin, rowsInView, type TimeView } from "../../timeline/time-view.js";
-import { ErrorNote } from "../error-note.js";
-import { hasHistory } from "../frame-data.js";
-import { past } from "../past.js";
-import { changeSettings, type Route } from "../route.js";
-import { NamespaceChoice } from "../namespace-choice.js";
-import { Button } from "../ui/button.js";
-import { Card } from "../ui/card.js";
-import { EmptyState } from "../ui/empty-state.js";
-import { Loading } from "../ui/loading.js";
-import { PageHeader } from "../ui/page-header.js";
-import { Lanes } from "./lanes.js";
-import { Legend } from "./legend.js";
-import { type IncidentStart, UndoSinceDialog } from "./undo-since-dialog.js";
-import { useTimeline } from "./use-timeline.js";
-import { ZoomControls } from "./zoom-controls.js";
+import type { Timeline } from "../../protocol/timeline.ts";
+import { latestIncident } from "../../timeline/latest-incident.ts";
+import { fitToData, keepWithin, rowsInView, type TimeView } from "../../timeline/time-view.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { hasHistory } from "../frame-data.ts";
+import { past } from "../past.ts";
+import { changeSettings, type Route } from "../route.ts";
+import { NamespaceChoice } from "../namespace-choice.tsx";
+import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { EmptyState } from "../ui/empty-state.tsx";
+import { Loading } from "../ui/loading.tsx";
+import { PageHeader } from "../ui/page-header.tsx";
+import { Lanes } from "./lanes.tsx";
+import { Legend } from "./legend.tsx";
+import { type IncidentStart, UndoSinceDialog } from "./undo-since-dialog.tsx";
+import { useTimeline } from "./use-timeline.ts";
+import { ZoomControls } from "./zoom-controls.tsx";
 
 const PERIODS = [
   ["", "All activity"],

@@ -4,16 +4,16 @@ import { formatCount } from "@sagong/base";
 import { CircleCheck } from "lucide-preact";
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
-import type { IncidentPlan, IncidentRequest } from "../../protocol/timeline.js";
-import { pageClock } from "../clock.js";
-import { ErrorNote } from "../error-note.js";
-import { call } from "../session.js";
-import { Button } from "../ui/button.js";
-import { Dialog } from "../ui/dialog.js";
-import { EmptyState } from "../ui/empty-state.js";
-import { Loading } from "../ui/loading.js";
-import { dateText, timeOfDayText } from "../ui/time.js";
-import { IncidentPlanView } from "./incident-plan-view.js";
+import type { IncidentPlan, IncidentRequest } from "../../protocol/timeline.ts";
+import { pageClock } from "../clock.ts";
+import { ErrorNote } from "../error-note.tsx";
+import { call } from "../session.ts";
+import { Button } from "../ui/button.tsx";
+import { Dialog } from "../ui/dialog.tsx";
+import { EmptyState } from "../ui/empty-state.tsx";
+import { Loading } from "../ui/loading.tsx";
+import { dateText, timeOfDayText } from "../ui/time.tsx";
+import { IncidentPlanView } from "./incident-plan-view.tsx";
 
 export type IncidentStart = Pick<IncidentRequest, "sinceMs" | "by">;
 

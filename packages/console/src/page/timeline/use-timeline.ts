@@ -2,10 +2,10 @@
 import { useSignal } from "@preact/signals";
 import type { Timer } from "@sagong/base";
 import { useEffect } from "preact/hooks";
-import type { Timeline } from "../../protocol/timeline.js";
-import { pageClock } from "../clock.js";
-import { hasHistory, TRACES_REFRESH_MS } from "../frame-data.js";
-import { call } from "../session.js";
+import type { Timeline } from "../../protocol/timeline.ts";
+import { pageClock } from "../clock.ts";
+import { hasHistory, TRACES_REFRESH_MS } from "../frame-data.ts";
+import { call } from "../session.ts";
 
 const REFRESH_MS = 10_000;
 

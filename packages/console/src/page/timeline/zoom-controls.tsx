@@ -1,9 +1,9 @@
 /** Buttons that do what dragging across the lanes does. */
 import { ChevronLeft, ChevronRight, ZoomIn, ZoomOut } from "lucide-preact";
 import type { JSX } from "preact";
-import { panView, type TimeView, zoomView } from "../../timeline/time-view.js";
-import { Button } from "../ui/button.js";
-import { clockText } from "../ui/time.js";
+import { panView, type TimeView, zoomView } from "../../timeline/time-view.ts";
+import { Button } from "../ui/button.tsx";
+import { clockText } from "../ui/time.tsx";
 
 interface ZoomControlsProps {
   readonly view: TimeView;

@@ -1,10 +1,10 @@
 /** One box of the topology: an object, or a group of objects. */
 import type { JSX } from "preact";
-import type { TopologyBox, TopologyMember } from "../../protocol/topology.js";
-import { tabLink } from "../tab-link.js";
-import { Icon } from "../ui/icon.js";
-import { kindIcon } from "../ui/kind-icon.js";
-import { StateMark } from "../ui/state-mark.js";
+import type { TopologyBox, TopologyMember } from "../../protocol/topology.ts";
+import { tabLink } from "../tab-link.ts";
+import { Icon } from "../ui/icon.tsx";
+import { kindIcon } from "../ui/kind-icon.ts";
+import { StateMark } from "../ui/state-mark.tsx";
 
 export function Box({ box }: { readonly box: TopologyBox }): JSX.Element {
   const { type, title, members, more, detail, isMissing, problem } = box;

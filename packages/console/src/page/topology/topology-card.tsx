@@ -3,16 +3,16 @@ import { useSignal } from "@preact/signals";
 import { List, Workflow } from "lucide-preact";
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
-import type { Topology } from "../../protocol/topology.js";
-import { type TopologyBranch, topologyTree } from "../../topology/topology-tree.js";
-import { ErrorNote } from "../error-note.js";
-import type { SectionProps } from "../explanation/explanation.js";
-import { Button } from "../ui/button.js";
-import { Card } from "../ui/card.js";
-import { Loading } from "../ui/loading.js";
-import { useCall } from "../use-call.js";
-import { useWork } from "../use-work.js";
-import { Box } from "./box.js";
+import type { Topology } from "../../protocol/topology.ts";
+import { type TopologyBranch, topologyTree } from "../../topology/topology-tree.ts";
+import { ErrorNote } from "../error-note.tsx";
+import type { SectionProps } from "../explanation/explanation.tsx";
+import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Loading } from "../ui/loading.tsx";
+import { useCall } from "../use-call.ts";
+import { useWork } from "../use-work.ts";
+import { Box } from "./box.tsx";
 
 type Graph = (props: { readonly topology: Topology }) => JSX.Element;
 
@@ -62,7 +62,7 @@ function LoadedGraph({ topology }: { readonly topology: Topology }): JSX.Element
   const { error, run } = useWork();
   useEffect(() => {
     run(async () => {
-      graph.value = (await import("./topology-graph.js")).TopologyGraph;
+      graph.value = (await import("./topology-graph.tsx")).TopologyGraph;
     });
   }, []);
   if (graph.value) return <graph.value topology={topology} />;

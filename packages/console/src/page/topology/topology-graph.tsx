@@ -3,8 +3,8 @@ import { Graph, layout } from "@dagrejs/dagre";
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
-import type { Topology, TopologyBox } from "../../protocol/topology.js";
-import { Box, hasDetailLine } from "./box.js";
+import type { Topology, TopologyBox } from "../../protocol/topology.ts";
+import { Box, hasDetailLine } from "./box.tsx";
 
 /** The heights must match those in 4-topology.css. */
 const BOX_PX = { padding: 18, kind: 20, member: 24, more: 20, problem: 17 };

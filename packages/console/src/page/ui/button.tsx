@@ -1,6 +1,6 @@
 import type { LucideIcon } from "lucide-preact";
 import type { ComponentChildren, JSX } from "preact";
-import { Icon } from "./icon.js";
+import { Icon } from "./icon.tsx";
 
 interface ButtonLook {
   /** `primary`: the usual action, at most one in a view. `quiet`: no border. */

@@ -1,7 +1,7 @@
 import type { LucideIcon } from "lucide-preact";
 import type { ComponentChildren, JSX } from "preact";
 import { useId } from "preact/hooks";
-import { Icon } from "./icon.js";
+import { Icon } from "./icon.tsx";
 
 export interface CardProps {
   /** With a title, the card is a named region. Titles must differ within a page. */

@@ -1,8 +1,8 @@
 import { X } from "lucide-preact";
 import type { ComponentChildren, JSX } from "preact";
 import { useId } from "preact/hooks";
-import { Button } from "./button.js";
-import { useModal } from "./use-modal.js";
+import { Button } from "./button.tsx";
+import { useModal } from "./use-modal.ts";
 
 export interface DialogProps {
   readonly title: string;

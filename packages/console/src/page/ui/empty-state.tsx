@@ -1,6 +1,6 @@
 import type { LucideIcon } from "lucide-preact";
 import type { ComponentChildren, JSX } from "preact";
-import { Icon } from "./icon.js";
+import { Icon } from "./icon.tsx";
 
 export interface EmptyStateProps {
   readonly icon: LucideIcon;

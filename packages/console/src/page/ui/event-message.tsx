@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { shortenDigests } from "../../table/shorten-digests.js";
+import { shortenDigests } from "../../table/shorten-digests.ts";
 
 /** The message of an event. If digests were shortened, the tooltip has them in full. */
 export function EventMessage({ text }: { readonly text: string }): JSX.Element {

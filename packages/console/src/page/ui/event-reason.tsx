@@ -1,7 +1,7 @@
 import { Info, TriangleAlert } from "lucide-preact";
 import type { JSX } from "preact";
-import type { ObjectEvent } from "../../protocol/objects.js";
-import { Icon } from "./icon.js";
+import type { ObjectEvent } from "../../protocol/objects.ts";
+import { Icon } from "./icon.tsx";
 
 /** The reason of an event, with a sign for warnings and the number of repeats. */
 export function EventReason(

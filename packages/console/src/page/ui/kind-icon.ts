@@ -29,7 +29,7 @@ import {
   Waypoints,
   Archive,
 } from "lucide-preact";
-import { pluralOf } from "../../table/plural-of.js";
+import { pluralOf } from "../../table/plural-of.ts";
 
 const ICONS: Readonly<Record<string, LucideIcon>> = {
   Pod: Box,

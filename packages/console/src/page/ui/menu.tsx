@@ -3,9 +3,9 @@ import { useSignal } from "@preact/signals";
 import { Ellipsis, type LucideIcon } from "lucide-preact";
 import type { ComponentChildren, JSX } from "preact";
 import { useId, useRef } from "preact/hooks";
-import { Button } from "./button.js";
-import { Icon } from "./icon.js";
-import { moveFocus } from "./move-focus.js";
+import { Button } from "./button.tsx";
+import { Icon } from "./icon.tsx";
+import { moveFocus } from "./move-focus.ts";
 
 export interface MenuItem {
   readonly title: string;

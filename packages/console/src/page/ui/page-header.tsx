@@ -2,7 +2,7 @@
 import { ChevronRight, type LucideIcon } from "lucide-preact";
 import { type ComponentChildren, Fragment, type JSX } from "preact";
 import { useEffect } from "preact/hooks";
-import { Icon } from "./icon.js";
+import { Icon } from "./icon.tsx";
 
 export interface Breadcrumb {
   readonly title: string;

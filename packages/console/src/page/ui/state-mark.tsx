@@ -1,5 +1,5 @@
 import type { ComponentChildren, JSX } from "preact";
-import type { Health } from "../../protocol/table.js";
+import type { Health } from "../../protocol/table.ts";
 
 const DISC = "M7 1a6 6 0 1 0 0 12A6 6 0 1 0 7 1z";
 const RING = `${DISC}m0 1.5a4.5 4.5 0 1 1 0 9a4.5 4.5 0 1 1 0-9z`;

@@ -1,8 +1,8 @@
 import type { LucideIcon } from "lucide-preact";
 import type { ComponentChildren, JSX } from "preact";
 import { useId } from "preact/hooks";
-import { Icon } from "./icon.js";
-import { moveFocus } from "./move-focus.js";
+import { Icon } from "./icon.tsx";
+import { moveFocus } from "./move-focus.ts";
 
 export interface Tab<Id extends string = string> {
   readonly id: Id;

@@ -1,8 +1,8 @@
 /** The console's one format for times: an age, or the local time on a 24-hour clock. */
 import { humanDuration } from "@sagong/api/meta";
 import type { JSX } from "preact";
-import { tick } from "../clock.js";
-import { nowMs } from "../past.js";
+import { tick } from "../clock.ts";
+import { nowMs } from "../past.ts";
 
 export interface TimeProps {
   readonly atMs: number;

@@ -4,10 +4,10 @@ import type { CronJob } from "@sagong/api/gen/batch-v1";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { formatCount } from "@sagong/base";
 import { jobOfCronJob, ObjectError, restartPatch } from "@sagong/client/objects";
-import { actionsOfType } from "../../actions/offered-actions.js";
-import type { ActionRequest, ActionResult } from "../../protocol/actions.js";
-import type { ClusterAccess, LocatedObject } from "../cluster-access.js";
-import { evictPods } from "./evict-pods.js";
+import { actionsOfType } from "../../actions/offered-actions.ts";
+import type { ActionRequest, ActionResult } from "../../protocol/actions.ts";
+import type { ClusterAccess, LocatedObject } from "../cluster-access.ts";
+import { evictPods } from "./evict-pods.ts";
 
 /** Name in the managed fields of objects, and in their history. */
 export const FIELD_MANAGER = "sagong-console";

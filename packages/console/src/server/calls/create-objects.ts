@@ -18,9 +18,9 @@ import {
   planManifest,
   predictChange,
 } from "@sagong/insight/fork";
-import type { CreatedObject, CreateRequest, CreateResult } from "../../protocol/actions.js";
-import type { ClusterAccess } from "../cluster-access.js";
-import { FIELD_MANAGER } from "./act-on-object.js";
+import type { CreatedObject, CreateRequest, CreateResult } from "../../protocol/actions.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
+import { FIELD_MANAGER } from "./act-on-object.ts";
 
 type Session = ObjectSession & { readonly signal: AbortSignal };
 type Documents = readonly (Manifest | ObjectError)[];

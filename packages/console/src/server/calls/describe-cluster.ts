@@ -1,7 +1,7 @@
 import { isApiError } from "@sagong/api";
 import type { ApiCalls } from "@sagong/client/objects";
-import type { ClusterSummary } from "../../protocol/calls.js";
-import type { ClusterAccess } from "../cluster-access.js";
+import type { ClusterSummary } from "../../protocol/calls.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
 
 export async function describeCluster(
   _input: object,

@@ -4,10 +4,10 @@ import { loadSchema } from "@sagong/api/load-schema";
 import { changedFields, fieldChangeText } from "@sagong/api/patch";
 import { type Edit, ObjectError, parseManifests, patchEdited } from "@sagong/client/objects";
 import { copyCluster, predictChange, put } from "@sagong/insight/fork";
-import type { EditedObject, EditPlan } from "../../protocol/objects.js";
-import type { ClusterAccess } from "../cluster-access.js";
-import { FIELD_MANAGER } from "./act-on-object.js";
-import { findConflicts } from "./find-conflicts.js";
+import type { EditedObject, EditPlan } from "../../protocol/objects.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
+import { FIELD_MANAGER } from "./act-on-object.ts";
+import { findConflicts } from "./find-conflicts.ts";
 
 /**
  * Maximum attempts to save while other clients keep changing the object, for example its status.

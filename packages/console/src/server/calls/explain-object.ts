@@ -2,8 +2,8 @@ import { qualifiedResource } from "@sagong/api";
 import { type ObjectSession, UnknownTypeError } from "@sagong/client/objects";
 import { Inquiry } from "@sagong/insight/inquiry";
 import { allHelp, type Answer } from "@sagong/insight/why";
-import type { Explanation, ObjectLocation } from "../../protocol/objects.js";
-import type { ClusterAccess } from "../cluster-access.js";
+import type { Explanation, ObjectLocation } from "../../protocol/objects.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
 
 export async function explainObject(
   place: ObjectLocation,

@@ -1,6 +1,6 @@
 import type { KubeObject } from "@sagong/api";
 import { expect, it } from "vitest";
-import { findConflicts } from "./find-conflicts.js";
+import { findConflicts } from "./find-conflicts.ts";
 
 const web = (replicas: number, image: string, paused?: boolean) => ({
   metadata: { name: "web" },

@@ -1,8 +1,8 @@
 /** Finds the earliest moment that the console can show. */
 import { isApiError, MESSAGE_PARTS } from "@sagong/api";
 import { type ApiCalls, momentOf } from "@sagong/client/objects";
-import type { PastMoment } from "../../protocol/timeline.js";
-import type { ClusterAccess } from "../cluster-access.js";
+import type { PastMoment } from "../../protocol/timeline.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
 
 /** Longest time to go back. The API server keeps a day by default. */
 const MAX_MS = 24 * 60 * 60_000;

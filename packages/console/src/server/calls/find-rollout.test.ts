@@ -1,7 +1,7 @@
 import type { KubeObject } from "@sagong/api";
 import { describeChanges } from "@sagong/client/objects";
 import { expect, it } from "vitest";
-import { findRollout } from "./find-rollout.js";
+import { findRollout } from "./find-rollout.ts";
 
 /** A deployment with two replicas, of which some run the newest image. */
 const web = (image: string, generation: number, updated: number) => ({

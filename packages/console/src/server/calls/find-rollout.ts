@@ -8,7 +8,7 @@ import {
   statefulSetStatus,
   type ToldChange,
 } from "@sagong/client/objects";
-import type { Rollout } from "../../protocol/timeline.js";
+import type { Rollout } from "../../protocol/timeline.ts";
 
 /**
  * Functions that compute rollout progress, by workload kind. The kind determines the object's type.

@@ -1,7 +1,7 @@
 import { defaultContainer } from "@sagong/client/objects";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import type { ClusterAccess } from "../cluster-access.js";
-import { findPods } from "../find-pods.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
+import { findPods } from "../find-pods.ts";
 
 /**
  * Lists the running containers of a pod. For other objects, uses the object's healthiest pod. The

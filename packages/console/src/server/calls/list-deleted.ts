@@ -6,8 +6,8 @@ import {
   ObjectError,
   type ServerResource,
 } from "@sagong/client/objects";
-import type { DeletedObject } from "../../protocol/timeline.js";
-import type { ClusterAccess } from "../cluster-access.js";
+import type { DeletedObject } from "../../protocol/timeline.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
 
 /**
  * Maximum number of deletions to read per type. Controllers also delete objects, for example those

@@ -1,6 +1,6 @@
 import { objectEvents } from "@sagong/client/objects";
-import type { ObjectEvent, ObjectLocation } from "../../protocol/objects.js";
-import type { ClusterAccess } from "../cluster-access.js";
+import type { ObjectEvent, ObjectLocation } from "../../protocol/objects.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
 
 export async function listEvents(
   place: ObjectLocation,

@@ -1,7 +1,7 @@
 import { ObjectError } from "@sagong/client/objects";
-import type { FieldList, FieldQuery } from "../../protocol/schema.js";
-import type { ClusterAccess } from "../cluster-access.js";
-import { fieldsAt } from "../schema/fields-at.js";
+import type { FieldList, FieldQuery } from "../../protocol/schema.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
+import { fieldsAt } from "../schema/fields-at.ts";
 
 export async function listFields(
   { type, path }: FieldQuery,

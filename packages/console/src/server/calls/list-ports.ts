@@ -1,9 +1,9 @@
 import type { KubeObject } from "@sagong/api";
 import type { PodSpec, Service } from "@sagong/api/gen/core-v1";
 import { isRecord } from "@sagong/base";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import type { OfferedPort, PortSelection } from "../../protocol/ports.js";
-import type { ClusterAccess } from "../cluster-access.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import type { OfferedPort, PortSelection } from "../../protocol/ports.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
 
 /**
  * Lists the TCP ports declared by a service, a pod or a workload's template, plus any other ports

@@ -1,6 +1,6 @@
 import { qualifiedResource } from "@sagong/api";
-import type { ObjectType } from "../../protocol/calls.js";
-import type { ClusterAccess } from "../cluster-access.js";
+import type { ObjectType } from "../../protocol/calls.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
 
 export async function listTypes(
   _input: object,

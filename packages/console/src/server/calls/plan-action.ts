@@ -9,9 +9,9 @@ import {
   predictChange,
   scale,
 } from "@sagong/insight/fork";
-import type { ActionPlanRequest } from "../../protocol/actions.js";
-import type { ClusterAccess } from "../cluster-access.js";
-import { checkAction, checkReplicas } from "./act-on-object.js";
+import type { ActionPlanRequest } from "../../protocol/actions.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
+import { checkAction, checkReplicas } from "./act-on-object.ts";
 
 /** The simulation creates each pod in the console's memory. */
 const MAX_SIMULATED_REPLICAS = 1_000;

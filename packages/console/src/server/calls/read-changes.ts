@@ -1,10 +1,10 @@
 import { historyOf, ObjectError } from "@sagong/client/objects";
 import { readLatestChanges } from "@sagong/insight/status";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import type { ChangeMark } from "../../protocol/timeline.js";
-import { tracedMark } from "../../timeline/traced-rows.js";
-import type { ClusterAccess } from "../cluster-access.js";
-import { marksOf } from "./read-timeline.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import type { ChangeMark } from "../../protocol/timeline.ts";
+import { tracedMark } from "../../timeline/traced-rows.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
+import { marksOf } from "./read-timeline.ts";
 
 /** Maximum number of changes to read for one object, including status changes. */
 const MAX_CHANGES = 500;

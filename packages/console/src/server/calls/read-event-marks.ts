@@ -6,9 +6,9 @@
 import { EVENTS, isApiError, PODS, qualifiedResource, type Stored } from "@sagong/api";
 import type { Event, Pod } from "@sagong/api/gen/core-v1";
 import { historyOf, type ObjectSession, openPastSession } from "@sagong/client/objects";
-import type { MarkedObject, RestartMark, WarningMark } from "../../protocol/timeline.js";
-import { findRestarts } from "../../timeline/find-restarts.js";
-import type { ClusterAccess } from "../cluster-access.js";
+import type { MarkedObject, RestartMark, WarningMark } from "../../protocol/timeline.ts";
+import { findRestarts } from "../../timeline/find-restarts.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
 
 const HOUR_MS = 3_600_000;
 /** Maximum number of pods whose restarts are read. The most recently started pods come first. */

@@ -6,9 +6,9 @@ import type { PodStats, StatsSummary } from "@sagong/client/agent";
 import type { ObjectSession } from "@sagong/client/objects";
 import { stateOf } from "@sagong/insight/status";
 import { amountsOf, podRequests } from "@sagong/scheduler/framework";
-import type { ResourceAmounts, NodeUsage, PodUsage } from "../../protocol/nodes.js";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import type { ClusterAccess } from "../cluster-access.js";
+import type { ResourceAmounts, NodeUsage, PodUsage } from "../../protocol/nodes.ts";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
 
 export async function readNodeUse(
   { name }: ObjectLocation,

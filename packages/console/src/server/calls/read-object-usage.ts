@@ -1,8 +1,8 @@
 /** Reads the last hour's usage of a node, of a pod, or of all pods that an object selects. */
 import type { UsageReport } from "@sagong/client/agent";
 import { podSelector, readUsage } from "@sagong/client/objects";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import type { ClusterAccess } from "../cluster-access.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
 
 export async function readObjectUsage(
   place: ObjectLocation,

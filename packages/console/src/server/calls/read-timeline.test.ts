@@ -1,8 +1,8 @@
 import { ApiError, DEPLOYMENTS } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import type { ClusterAccess } from "../cluster-access.js";
-import { AnswerCache } from "../lasting-answers.js";
-import { readTimeline } from "./read-timeline.js";
+import type { ClusterAccess } from "../cluster-access.ts";
+import { AnswerCache } from "../lasting-answers.ts";
+import { readTimeline } from "./read-timeline.ts";
 
 const HOUR_MS = 3_600_000;
 const CREATED_MS = 10 * HOUR_MS;

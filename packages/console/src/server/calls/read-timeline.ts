@@ -25,15 +25,15 @@ import {
 } from "@sagong/client/objects";
 import { stateRank } from "@sagong/insight/state";
 import { readLatestChanges, stateOf } from "@sagong/insight/status";
-import type { ChangeMark, Timeline, TimelineQuery, TimelineRow } from "../../protocol/timeline.js";
-import { addMarks } from "../../timeline/add-marks.js";
-import { healthPeriods, type ObjectVersion } from "../../timeline/health-periods.js";
-import { mergeDeletions } from "../../timeline/merge-deletions.js";
-import { rowInRange } from "../../timeline/row-in-range.js";
-import { tracedRows } from "../../timeline/traced-rows.js";
-import type { ClusterAccess } from "../cluster-access.js";
-import { findRollout } from "./find-rollout.js";
-import { readEventMarks, readWarnings } from "./read-event-marks.js";
+import type { ChangeMark, Timeline, TimelineQuery, TimelineRow } from "../../protocol/timeline.ts";
+import { addMarks } from "../../timeline/add-marks.ts";
+import { healthPeriods, type ObjectVersion } from "../../timeline/health-periods.ts";
+import { mergeDeletions } from "../../timeline/merge-deletions.ts";
+import { rowInRange } from "../../timeline/row-in-range.ts";
+import { tracedRows } from "../../timeline/traced-rows.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
+import { findRollout } from "./find-rollout.ts";
+import { readEventMarks, readWarnings } from "./read-event-marks.ts";
 
 const WORKLOADS: readonly string[] = ["deployments.apps", "statefulsets.apps", "daemonsets.apps"];
 const NODES = "nodes";

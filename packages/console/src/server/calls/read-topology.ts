@@ -7,10 +7,10 @@ import type { ServerResource } from "@sagong/client/objects";
 import { Inquiry } from "@sagong/insight/inquiry";
 import { stateOf } from "@sagong/insight/status";
 import type { Answer } from "@sagong/insight/why";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import type { Topology } from "../../protocol/topology.js";
-import { buildNodeTopology, buildTopology } from "../../topology/build-topology.js";
-import { markProblems } from "../../topology/mark-problems.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import type { Topology } from "../../protocol/topology.ts";
+import { buildNodeTopology, buildTopology } from "../../topology/build-topology.ts";
+import { markProblems } from "../../topology/mark-problems.ts";
 import {
   DATA_TYPES,
   idOf,
@@ -18,9 +18,9 @@ import {
   ROUTING_TYPES,
   type TopologyItem,
   WORKLOAD_TYPES,
-} from "../../topology/topology-item.js";
-import type { ClusterAccess } from "../cluster-access.js";
-import { findTopOwner } from "../find-top-owner.js";
+} from "../../topology/topology-item.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
+import { findTopOwner } from "../find-top-owner.ts";
 
 /** Types whose whole objects are needed, for their references and selectors. */
 const WHOLE_TYPES: readonly string[] = [...ROUTING_TYPES, ...WORKLOAD_TYPES];

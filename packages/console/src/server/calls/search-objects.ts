@@ -1,6 +1,6 @@
 import { ObjectError } from "@sagong/client/objects";
-import type { SearchQuery, SearchResult } from "../../protocol/search.js";
-import type { ClusterAccess } from "../cluster-access.js";
+import type { SearchQuery, SearchResult } from "../../protocol/search.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
 
 const MAX_TEXT_LENGTH = 400;
 

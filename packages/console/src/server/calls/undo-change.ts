@@ -1,7 +1,7 @@
 import { fieldChangeText } from "@sagong/api/patch";
 import { planUndo, undo, undoContents } from "@sagong/client/objects";
-import type { UndoRequest } from "../../protocol/timeline.js";
-import type { ClusterAccess } from "../cluster-access.js";
+import type { UndoRequest } from "../../protocol/timeline.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
 
 /** Restores an object's state from before a change. Resolves with a line for each difference. */
 export async function undoChange(

@@ -4,8 +4,8 @@ import { isApiError } from "@sagong/api";
 import { fieldChangeText } from "@sagong/api/patch";
 import { ObjectError, planUndoSince, undoSince, type UndoSincePlan } from "@sagong/client/objects";
 import { predictUndo } from "@sagong/insight/fork";
-import type { IncidentPlan, IncidentRequest, IncidentStep } from "../../protocol/timeline.js";
-import type { ClusterAccess } from "../cluster-access.js";
+import type { IncidentPlan, IncidentRequest, IncidentStep } from "../../protocol/timeline.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
 
 /** Maximum length of a shown value. Long enough that users see what they agree to. */
 const MAX_VALUE_LENGTH = 2_000;

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, request as httpRequest } from "node:http";
 import { type AddressInfo, connect, createServer as createTcpServer } from "node:net";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { CheckedConnection } from "./checked-connection.js";
+import { CheckedConnection } from "./checked-connection.ts";
 
 describe("CheckedConnection", () => {
   const pod = createServer((request, response) => {

@@ -1,7 +1,7 @@
 /** A connection whose input is held back until its first request is known to come from the user. */
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
-import { classifyConnection } from "./foreign-request.js";
+import { classifyConnection } from "./foreign-request.ts";
 
 export class CheckedConnection extends Duplex {
   readonly #socket: Socket;

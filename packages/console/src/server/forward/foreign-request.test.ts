@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { classifyConnection } from "./foreign-request.js";
+import { classifyConnection } from "./foreign-request.ts";
 
 describe("classifyConnection()", () => {
   it.each([

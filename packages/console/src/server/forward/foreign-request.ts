@@ -5,7 +5,7 @@
  * A browser uses a connection for one host only, so checking the first request is enough. Protocols
  * other than HTTP are let through: a browser cannot speak them, and the certificate protects HTTPS.
  */
-import { refusalOf } from "../refuse-request.js";
+import { refusalOf } from "../refuse-request.ts";
 
 export type Verdict =
   /** More bytes are needed. */

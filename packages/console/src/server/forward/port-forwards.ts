@@ -8,11 +8,11 @@ import { ifFound, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isFromOwnUser } from "@sagong/base/real";
 import { ObjectError, openPodPorts, podPort, type PodPorts } from "@sagong/client/objects";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import type { OfferedPort, PortSelection } from "../../protocol/ports.js";
-import type { ClusterAccess } from "../cluster-access.js";
-import { findPods } from "../find-pods.js";
-import { CheckedConnection } from "./checked-connection.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import type { OfferedPort, PortSelection } from "../../protocol/ports.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
+import { findPods } from "../find-pods.ts";
+import { CheckedConnection } from "./checked-connection.ts";
 
 const HOST = "127.0.0.1";
 const MAX_FORWARDS = 50;

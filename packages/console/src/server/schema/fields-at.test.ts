@@ -2,7 +2,7 @@ import { BUILT_IN_KINDS } from "@sagong/api/kinds";
 import { loadSchema } from "@sagong/api/load-schema";
 import { openApiV3, type TypeDocument } from "@sagong/api/openapi";
 import { describe, expect, it } from "vitest";
-import { fieldsAt } from "./fields-at.js";
+import { fieldsAt } from "./fields-at.ts";
 
 const KIND = { group: "shop.example", version: "v1", kind: "Order" };
 const toPart = { $ref: "#/components/schemas/example.Part" };

@@ -9,7 +9,7 @@ import {
 } from "@sagong/api/openapi";
 import { isRecord } from "@sagong/base";
 import { yamlText } from "@sagong/client/objects";
-import { type FieldHelp, type FieldList, ITEM } from "../../protocol/schema.js";
+import { type FieldHelp, type FieldList, ITEM } from "../../protocol/schema.ts";
 
 const NOTHING: FieldList = { fields: [], values: [] };
 

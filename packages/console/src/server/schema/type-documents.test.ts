@@ -2,7 +2,7 @@ import { ApiError } from "@sagong/api";
 import { VirtualClock } from "@sagong/base";
 import type { ObjectSession } from "@sagong/client/objects";
 import { describe, expect, it } from "vitest";
-import { TypeDocuments } from "./type-documents.js";
+import { TypeDocuments } from "./type-documents.ts";
 
 const APPS = { group: "apps", version: "v1" };
 

@@ -2,7 +2,7 @@
 import { isApiError, type ObjectList, type Stored } from "@sagong/api";
 import { queryText, resourcePath } from "@sagong/client/rest";
 import type { ObjectSession, ServerResource } from "@sagong/client/objects";
-import type { ObjectName } from "../../search/find-names.js";
+import type { ObjectName } from "../../search/find-names.ts";
 
 export interface NamePage {
   readonly names: readonly ObjectName[];

@@ -2,8 +2,8 @@ import { ApiError } from "@sagong/api";
 import { VirtualClock } from "@sagong/base";
 import type { ObjectSession } from "@sagong/client/objects";
 import { expect, it } from "vitest";
-import type { SearchResult } from "../../protocol/search.js";
-import { MAX_NAMES, NameIndex } from "./name-index.js";
+import type { SearchResult } from "../../protocol/search.ts";
+import { MAX_NAMES, NameIndex } from "./name-index.ts";
 
 interface Page {
   readonly names: readonly string[];

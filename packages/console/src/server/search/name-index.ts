@@ -5,10 +5,10 @@
 import { isApiError, qualifiedResource } from "@sagong/api";
 import { errorText, type Timer } from "@sagong/base";
 import type { ObjectSession, ServerResource } from "@sagong/client/objects";
-import type { SearchQuery, SearchResult } from "../../protocol/search.js";
-import { findNames, type ObjectName, type TypeNames } from "../../search/find-names.js";
-import { typeRank } from "../../search/type-groups.js";
-import { listNames } from "./list-names.js";
+import type { SearchQuery, SearchResult } from "../../protocol/search.ts";
+import { findNames, type ObjectName, type TypeNames } from "../../search/find-names.ts";
+import { typeRank } from "../../search/type-groups.ts";
+import { listNames } from "./list-names.ts";
 
 interface IndexedType extends TypeNames {
   readonly resource: ServerResource;

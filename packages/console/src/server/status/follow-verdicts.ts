@@ -2,8 +2,8 @@
 import { qualifiedResource } from "@sagong/api";
 import { sleep } from "@sagong/base";
 import type { ServerResource } from "@sagong/client/objects";
-import { type ClusterAccess, MAX_CHECKED_PODS } from "../cluster-access.js";
-import type { TableReflector } from "../tables/table-reflector.js";
+import { type ClusterAccess, MAX_CHECKED_PODS } from "../cluster-access.ts";
+import type { TableReflector } from "../tables/table-reflector.ts";
 
 /** Every page has a table of namespaces, and events have no state of their own. */
 const SKIPPED: ReadonlySet<string> = new Set(["namespaces", "events"]);

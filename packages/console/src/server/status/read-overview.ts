@@ -1,8 +1,8 @@
 /** The calls of the overview page. */
 import { type ClusterUsage, ObjectError, readClusterUsage } from "@sagong/client/objects";
 import { type ClusterStatus, type LatestChange, readLatestChanges } from "@sagong/insight/status";
-import type { OverviewQuery } from "../../protocol/calls.js";
-import type { ClusterAccess } from "../cluster-access.js";
+import type { OverviewQuery } from "../../protocol/calls.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
 
 const CHANGES = 7;
 

@@ -9,11 +9,11 @@ import {
   PutRequest,
   type RequestOp,
 } from "@sagong/kv/client";
-import type { KeyChange } from "../../protocol/store.js";
-import { keyText } from "../../store/key-text.js";
-import type { ClusterAccess } from "../cluster-access.js";
-import { parseKey } from "./list-keys.js";
-import { isApiServerKey } from "./read-value.js";
+import type { KeyChange } from "../../protocol/store.ts";
+import { keyText } from "../../store/key-text.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
+import { parseKey } from "./list-keys.ts";
+import { isApiServerKey } from "./read-value.ts";
 
 const TIMEOUT_MS = 10_000;
 

@@ -2,10 +2,10 @@
 import { concatBytes, prefixEnd } from "@sagong/base";
 import { ObjectError } from "@sagong/client/objects";
 import type { EtcdClient } from "@sagong/kv/client";
-import type { KeyPage, KeyQuery, KeyRange, KeyRow } from "../../protocol/store.js";
-import { type GroupedKey, groupKeys } from "../../store/group-keys.js";
-import { keyBytes, keyText } from "../../store/key-text.js";
-import type { ClusterAccess } from "../cluster-access.js";
+import type { KeyPage, KeyQuery, KeyRange, KeyRow } from "../../protocol/store.ts";
+import { type GroupedKey, groupKeys } from "../../store/group-keys.ts";
+import { keyBytes, keyText } from "../../store/key-text.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
 
 const MAX_ROWS = 100;
 const TIMEOUT_MS = 10_000;

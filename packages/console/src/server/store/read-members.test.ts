@@ -1,6 +1,6 @@
 import type { Member, StatusResponse } from "@sagong/kv/client";
 import { expect, it } from "vitest";
-import { describeMembers } from "./read-members.js";
+import { describeMembers } from "./read-members.ts";
 
 const member = (id: bigint, more: Partial<Member> = {}): Member => ({
   id,

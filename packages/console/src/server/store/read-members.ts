@@ -10,9 +10,9 @@ import {
   MemberListRequest,
   type StatusResponse,
 } from "@sagong/kv/client";
-import type { StoreMember } from "../../protocol/store.js";
-import type { ClusterAccess } from "../cluster-access.js";
-import type { StoreAccess } from "./store-access.js";
+import type { StoreMember } from "../../protocol/store.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
+import type { StoreAccess } from "./store-access.ts";
 
 const TIMEOUT_MS = 2_000;
 

@@ -12,11 +12,11 @@ import {
 } from "@sagong/base";
 import { withoutManagedFields, yamlText } from "@sagong/client/objects";
 import type { KeyValue } from "@sagong/kv/client";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import type { StoredValue, ValueContent } from "../../protocol/store.js";
-import { keyText } from "../../store/key-text.js";
-import type { ClusterAccess } from "../cluster-access.js";
-import { parseKey } from "./list-keys.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import type { StoredValue, ValueContent } from "../../protocol/store.ts";
+import { keyText } from "../../store/key-text.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
+import { parseKey } from "./list-keys.ts";
 
 /** Prefixes that mark Sagong's own format, Kubernetes' protobuf and encrypted objects. */
 const OBJECT_MARKS: readonly Uint8Array[] = ["\0sg\u0001", "k8s\0", "k8s:enc:"].map(encodeUtf8);

@@ -1,10 +1,10 @@
 /** Sends a page all future changes to the key range that it follows. */
 import { sleep } from "@sagong/base";
 import { type Event, EventType } from "@sagong/kv/client";
-import type { KeyEvent, KeyRange } from "../../protocol/store.js";
-import { keyText } from "../../store/key-text.js";
-import { rangeBytes } from "../store/list-keys.js";
-import type { FollowOptions } from "./part-options.js";
+import type { KeyEvent, KeyRange } from "../../protocol/store.ts";
+import { keyText } from "../../store/key-text.ts";
+import { rangeBytes } from "../store/list-keys.ts";
+import type { FollowOptions } from "./part-options.ts";
 
 /** Minimum time between two updates. */
 const PAUSE_MS = 200;

@@ -14,11 +14,11 @@ import {
   splitLines,
 } from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
-import { type ContainerRun, containerRuns } from "../../logs/container-runs.js";
-import type { LogEnd, LogLine } from "../../protocol/logs.js";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import { findPods } from "../find-pods.js";
-import type { FollowOptions } from "./part-options.js";
+import { type ContainerRun, containerRuns } from "../../logs/container-runs.ts";
+import type { LogEnd, LogLine } from "../../protocol/logs.ts";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import { findPods } from "../find-pods.ts";
+import type { FollowOptions } from "./part-options.ts";
 
 interface LogsRequest {
   readonly id: number;

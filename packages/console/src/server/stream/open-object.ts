@@ -11,10 +11,10 @@ import {
   yamlText,
 } from "@sagong/client/objects";
 import { stateOf } from "@sagong/insight/status";
-import { actionsOfObject } from "../../actions/offered-actions.js";
-import type { ObjectLocation, ObjectView } from "../../protocol/objects.js";
-import { needsPrintedRow, summarize } from "../../summary/summarize.js";
-import type { FollowOptions } from "./part-options.js";
+import { actionsOfObject } from "../../actions/offered-actions.ts";
+import type { ObjectLocation, ObjectView } from "../../protocol/objects.ts";
+import { needsPrintedRow, summarize } from "../../summary/summarize.ts";
+import type { FollowOptions } from "./part-options.ts";
 
 /**
  * Minimum time between two updates. After each update, the page requests the explanation and the

@@ -1,10 +1,10 @@
 /** A table that a page has opened. */
 import { errorText } from "@sagong/base";
-import type { StreamRequest } from "../../protocol/stream.js";
-import type { TableQuery } from "../../protocol/table.js";
-import { followVerdicts } from "../status/follow-verdicts.js";
-import { TableSubscription } from "../tables/table-subscription.js";
-import type { PartOptions } from "./part-options.js";
+import type { StreamRequest } from "../../protocol/stream.ts";
+import type { TableQuery } from "../../protocol/table.ts";
+import { followVerdicts } from "../status/follow-verdicts.ts";
+import { TableSubscription } from "../tables/table-subscription.ts";
+import type { PartOptions } from "./part-options.ts";
 
 export class OpenTable {
   readonly #id: number;

@@ -1,9 +1,9 @@
 /** The connection between the terminal on a page and its shell. */
 import { errorText } from "@sagong/base";
-import type { StreamRequest } from "../../protocol/stream.js";
-import type { ShellRequest, ShellUpdate } from "../../protocol/terminal.js";
-import type { Shell } from "../terminal/shell.js";
-import type { PartOptions } from "./part-options.js";
+import type { StreamRequest } from "../../protocol/stream.ts";
+import type { ShellRequest, ShellUpdate } from "../../protocol/terminal.ts";
+import type { Shell } from "../terminal/shell.ts";
+import type { PartOptions } from "./part-options.ts";
 
 interface TerminalRequest extends ShellRequest {
   readonly id: number;

@@ -1,5 +1,5 @@
-import type { StreamUpdate } from "../../protocol/stream.js";
-import type { ClusterAccess } from "../cluster-access.js";
+import type { StreamUpdate } from "../../protocol/stream.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
 
 export interface PartOptions {
   readonly cluster: ClusterAccess;

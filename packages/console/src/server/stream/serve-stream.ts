@@ -2,14 +2,14 @@
 import { decodeUtf8, errorText } from "@sagong/base";
 import { ObjectError } from "@sagong/client/objects";
 import type { AcceptedSocket } from "@sagong/client/streaming";
-import type { OpeningRequest, StreamRequest, StreamUpdate } from "../../protocol/stream.js";
-import type { ClusterAccess } from "../cluster-access.js";
-import { followKeys } from "./open-keys.js";
-import { followLogs } from "./open-logs.js";
-import { followShownObject } from "./open-object.js";
-import { OpenTable } from "./open-table.js";
-import { OpenTerminal } from "./open-terminal.js";
-import type { FollowOptions, PartOptions } from "./part-options.js";
+import type { OpeningRequest, StreamRequest, StreamUpdate } from "../../protocol/stream.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
+import { followKeys } from "./open-keys.ts";
+import { followLogs } from "./open-logs.ts";
+import { followShownObject } from "./open-object.ts";
+import { OpenTable } from "./open-table.ts";
+import { OpenTerminal } from "./open-terminal.ts";
+import type { FollowOptions, PartOptions } from "./part-options.ts";
 
 /** A part of a page that gets updates. */
 interface OpenPart {

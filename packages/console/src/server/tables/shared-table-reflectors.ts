@@ -4,7 +4,7 @@
  */
 import type { Clock, Timer } from "@sagong/base";
 import type { ObjectSession } from "@sagong/client/objects";
-import { TableReflector, type TableReflectorOptions } from "./table-reflector.js";
+import { TableReflector, type TableReflectorOptions } from "./table-reflector.ts";
 
 interface SharedSource {
   readonly source: TableReflector;

@@ -8,9 +8,9 @@
 import { isApiError } from "@sagong/api";
 import { Backoff, type BackoffPolicy, type Clock, errorText, sleep } from "@sagong/base";
 import type { ApiCalls, ServerResource, Table } from "@sagong/client/objects";
-import type { ColumnName, Health, SourceState } from "../../protocol/table.js";
-import { readRow } from "../../table/read-row.js";
-import type { ViewedRow } from "../../table/table-view.js";
+import type { ColumnName, Health, SourceState } from "../../protocol/table.ts";
+import { readRow } from "../../table/read-row.ts";
+import type { ViewedRow } from "../../table/table-view.ts";
 
 export interface TableReflectorOptions {
   readonly resource: ServerResource;

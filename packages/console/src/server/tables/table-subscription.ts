@@ -1,10 +1,10 @@
 /** One table on a page: sends its visible rows, and later their changes, at most ten times a second. */
 import type { Clock, Timer } from "@sagong/base";
-import type { Cell, ColumnName, TableQuery, TableRow, TableUpdate } from "../../protocol/table.js";
-import { EventGroups } from "../../table/event-groups.js";
-import { TableView, type ViewedRow } from "../../table/table-view.js";
-import { rowChanges } from "../../table/visible-rows.js";
-import type { TableReflector } from "./table-reflector.js";
+import type { Cell, ColumnName, TableQuery, TableRow, TableUpdate } from "../../protocol/table.ts";
+import { EventGroups } from "../../table/event-groups.ts";
+import { TableView, type ViewedRow } from "../../table/table-view.ts";
+import { rowChanges } from "../../table/visible-rows.ts";
+import type { TableReflector } from "./table-reflector.ts";
 
 export interface TableSubscriptionOptions {
   readonly source: TableReflector;

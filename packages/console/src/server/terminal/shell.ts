@@ -5,9 +5,9 @@
  */
 import { errorText } from "@sagong/base";
 import { type TerminalSize, execInPod, type LogSource } from "@sagong/client/objects";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import type { ShellPosition, ShellUpdate } from "../../protocol/terminal.js";
-import type { ClusterAccess } from "../cluster-access.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import type { ShellPosition, ShellUpdate } from "../../protocol/terminal.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
 
 /** Resolves when the page can take more. */
 export type ShellListener = (update: ShellUpdate) => Promise<void>;

@@ -5,12 +5,12 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Timer } from "@sagong/base";
 import { defaultContainer, ObjectError } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
-import type { ObjectLocation } from "../../protocol/objects.js";
-import type { ShellRequest } from "../../protocol/terminal.js";
-import { findTopOwner } from "../find-top-owner.js";
-import type { ClusterAccess } from "../cluster-access.js";
-import { findPods } from "../find-pods.js";
-import { Shell, type ShellListener } from "./shell.js";
+import type { ObjectLocation } from "../../protocol/objects.ts";
+import type { ShellRequest } from "../../protocol/terminal.ts";
+import { findTopOwner } from "../find-top-owner.ts";
+import type { ClusterAccess } from "../cluster-access.ts";
+import { findPods } from "../find-pods.ts";
+import { Shell, type ShellListener } from "./shell.ts";
 
 /** Time limit for a page to reconnect. */
 const KEPT_MS = 5 * 60_000;

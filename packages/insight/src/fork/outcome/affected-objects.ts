@@ -20,10 +20,10 @@ import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import { type LabelMatcher, labelMatcher } from "@sagong/api/selectors";
 import { hasEnded } from "@sagong/api/types";
 import { addToGroup } from "@sagong/base";
-import { podSpecOf, referencesOf } from "../../references/references-of.js";
-import { serviceAddressesOf } from "../../references/service-addresses.js";
-import type { WorkloadObject } from "./workload.js";
-import { ownerOf } from "./workload-outcome.js";
+import { podSpecOf, referencesOf } from "../../references/references-of.ts";
+import { serviceAddressesOf } from "../../references/service-addresses.ts";
+import type { WorkloadObject } from "./workload.ts";
+import { ownerOf } from "./workload-outcome.ts";
 
 export interface TypedObject {
   readonly resource: Resource;

@@ -1,5 +1,5 @@
 /** Compares the answers of `why` before and after a change. Pure. */
-import type { Answer } from "../../why/answer.js";
+import type { Answer } from "../../why/answer.ts";
 
 export interface Break extends Answer {
   /**

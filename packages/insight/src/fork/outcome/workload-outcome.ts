@@ -5,9 +5,9 @@
 import type { KubeObject, Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
-import { nameOf } from "../../why/answer.js";
-import type { PodChanges } from "./pod-changes.js";
-import { desiredReplicas, type Workload } from "./workload.js";
+import { nameOf } from "../../why/answer.ts";
+import type { PodChanges } from "./pod-changes.ts";
+import { desiredReplicas, type Workload } from "./workload.ts";
 
 export interface PlacedPod {
   readonly pod: string;

@@ -1,10 +1,10 @@
 /** A small cluster and its objects, for the tests of predictions. */
 import { type KubeObject, NAMESPACES, NODES, type Resource, SERVICE_ACCOUNTS } from "@sagong/api";
 import { nodeOf } from "@sagong/scheduler/testing";
-import { chainChanges, put } from "../changes.js";
-import { ClusterFork } from "../cluster-fork.js";
-import type { ClusterCopy } from "../copy-cluster.js";
-import { type Change, predictChange, type Outcome } from "../predict-change.js";
+import { chainChanges, put } from "../changes.ts";
+import { ClusterFork } from "../cluster-fork.ts";
+import type { ClusterCopy } from "../copy-cluster.ts";
+import { type Change, predictChange, type Outcome } from "../predict-change.ts";
 
 export const DEFAULT: { namespace: string } = { namespace: "default" };
 export const place: { name: string; namespace: string } = { name: "web", ...DEFAULT };

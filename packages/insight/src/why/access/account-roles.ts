@@ -9,7 +9,7 @@ import {
 } from "@sagong/api";
 import type { RoleBinding } from "@sagong/api/gen/rbac-v1";
 import { ruleAllows } from "@sagong/api/types";
-import type { Facts } from "../facts.js";
+import type { Facts } from "../facts.ts";
 
 export interface AccountKey {
   readonly namespace: string;

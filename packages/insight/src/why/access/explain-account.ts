@@ -18,18 +18,18 @@ import {
   nameOf,
   problemAnswer,
   withCauses,
-} from "../answer.js";
-import type { Facts } from "../facts.js";
-import { judgeSuspicion, lastErrors } from "../logs/recent-errors.js";
-import { onePerOwner } from "../services/service-pods.js";
+} from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { judgeSuspicion, lastErrors } from "../logs/recent-errors.ts";
+import { onePerOwner } from "../services/service-pods.ts";
 import {
   type AccountKey,
   bindingsIn,
   isGranted,
   namesAccount,
   roleNames,
-} from "./account-roles.js";
-import { explainBinding } from "./explain-binding.js";
+} from "./account-roles.ts";
+import { explainBinding } from "./explain-binding.ts";
 
 const MAX_PODS = 8;
 /** The API server's message, without quotes. */

@@ -2,11 +2,11 @@
 import { type Resource, SERVICE_ACCOUNTS, type Stored } from "@sagong/api";
 import type { ClusterRoleBinding, RoleBinding } from "@sagong/api/gen/rbac-v1";
 import { formatCount } from "@sagong/base";
-import { referencesOf } from "../../references/references-of.js";
-import { type Answer, combineProblems, healthyAnswer, nameOf } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { explainBrokenReferences } from "../broken-reference.js";
-import { remarkInSurvey } from "../remarks.js";
+import { referencesOf } from "../../references/references-of.ts";
+import { type Answer, combineProblems, healthyAnswer, nameOf } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { explainBrokenReferences } from "../broken-reference.ts";
+import { remarkInSurvey } from "../remarks.ts";
 
 export function explainBinding(
   facts: Facts,

@@ -7,13 +7,13 @@ import { formatCount } from "@sagong/base";
 import {
   WEBHOOK_CONFIGURATIONS,
   type WebhookConfiguration,
-} from "../../references/webhook-resources.js";
-import { type Answer, combineProblems, healthyAnswer, nameOf, problemAnswer } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { explainAbsence } from "../broken-reference.js";
-import { explainNoEndpoints, type PodsExplainer } from "../services/explain-endpoints.js";
-import { matchedPods, portsText } from "../services/service-pods.js";
-import { subjectOf } from "../subjects.js";
+} from "../../references/webhook-resources.ts";
+import { type Answer, combineProblems, healthyAnswer, nameOf, problemAnswer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { explainAbsence } from "../broken-reference.ts";
+import { explainNoEndpoints, type PodsExplainer } from "../services/explain-endpoints.ts";
+import { matchedPods, portsText } from "../services/service-pods.ts";
+import { subjectOf } from "../subjects.ts";
 
 type Webhook = NonNullable<WebhookConfiguration["webhooks"]>[number];
 

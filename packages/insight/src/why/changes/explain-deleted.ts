@@ -1,10 +1,10 @@
 /** Explains an object that no longer exists. Pure. */
 import type { ObjectKey, Resource } from "@sagong/api";
-import { type Answer, problemAnswer, withoutHelp } from "../answer.js";
-import type { Facts } from "../facts.js";
-import type { PastChange } from "../questions.js";
-import { agoText } from "../moment-text.js";
-import { subjectOf } from "../subjects.js";
+import { type Answer, problemAnswer, withoutHelp } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import type { PastChange } from "../questions.ts";
+import { agoText } from "../moment-text.ts";
+import { subjectOf } from "../subjects.ts";
 
 const MAX_EVENTS = 5;
 

@@ -1,7 +1,7 @@
 /** Reads from `managedFields` which program wrote an object last. Old values are not recorded. Pure. */
 import type { KubeObject } from "@sagong/api";
 import { isRecord } from "@sagong/base";
-import type { PastChange } from "../questions.js";
+import type { PastChange } from "../questions.ts";
 
 export interface FieldOwner {
   readonly manager: string;

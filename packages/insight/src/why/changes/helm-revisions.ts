@@ -1,6 +1,6 @@
 /** Reads Helm's releases from the labels of their secrets. The data has a chart's values, and is not read. Pure. */
 import { SECRETS, type Stored } from "@sagong/api";
-import type { Facts } from "../facts.js";
+import type { Facts } from "../facts.ts";
 
 export interface HelmRevision {
   readonly record: Stored;

@@ -1,11 +1,11 @@
 /** Says how to take a change back on a server that has no `sagong undo`. Pure. */
 import type { KubeObject } from "@sagong/api";
 import { quoteIfNeeded } from "@sagong/base";
-import { withNamespace } from "../answer.js";
-import type { Facts } from "../facts.js";
-import type { PastChange } from "../questions.js";
-import { type Manager, managerOf, managerText } from "../owners/manager-of.js";
-import { helmRevisionsOf } from "./helm-revisions.js";
+import { withNamespace } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import type { PastChange } from "../questions.ts";
+import { type Manager, managerOf, managerText } from "../owners/manager-of.ts";
+import { helmRevisionsOf } from "./helm-revisions.ts";
 
 export function revertAdvice(
   facts: Facts,

@@ -15,9 +15,9 @@ import {
 } from "@sagong/api";
 import { changedFields, type FieldChange } from "@sagong/api/patch";
 import { revisionOf } from "@sagong/api/types";
-import type { Facts } from "../facts.js";
-import type { PastChange } from "../questions.js";
-import { type FieldOwner, fieldOwnersOf, fieldWritesOf } from "./field-writes.js";
+import type { Facts } from "../facts.ts";
+import type { PastChange } from "../questions.ts";
+import { type FieldOwner, fieldOwnersOf, fieldWritesOf } from "./field-writes.ts";
 
 export const UNKNOWN_AUTHOR = "an unknown program";
 

@@ -1,6 +1,6 @@
 /** Chooses the lines of a crashed container's log that an answer quotes. Pure. */
 import { errorCauseLines } from "@sagong/base";
-import { isErrorLine } from "./error-tally.js";
+import { isErrorLine } from "./error-tally.ts";
 
 /** An error further from the end has probably not ended the program. */
 const SEARCHED_LINES = 30;

@@ -1,10 +1,10 @@
 /** Decides with the end of a running pod's log whether a suspicious setting does harm. Pure. */
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { Answer } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { asDoubt } from "../remarks.js";
-import type { LoggedError } from "./error-tally.js";
+import type { Answer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { asDoubt } from "../remarks.ts";
+import type { LoggedError } from "./error-tally.ts";
 
 const TAIL = { tailLines: 500, limitBytes: 1024 * 1024 };
 /** An older error may be over. */

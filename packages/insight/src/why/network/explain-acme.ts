@@ -7,8 +7,8 @@ import {
   type AcmeRequest,
   acmeStatusOf,
 } from "@sagong/api/extensions";
-import { type Answer, formatList, healthyAnswer, problemAnswer, withNamespace } from "../answer.js";
-import type { Facts } from "../facts.js";
+import { type Answer, formatList, healthyAnswer, problemAnswer, withNamespace } from "../answer.ts";
+import type { Facts } from "../facts.ts";
 
 /** Returns one answer for each certificate, and one for each host that cannot have one. */
 export function explainAcme(

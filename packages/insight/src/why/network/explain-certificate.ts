@@ -3,11 +3,11 @@ import { SECRETS } from "@sagong/api";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { humanDuration } from "@sagong/api/meta";
 import { quoteIfNeeded } from "@sagong/base";
-import { type Answer, formatList, healthyAnswer, problemAnswer } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { findDeletion } from "../broken-reference.js";
-import { agoText } from "../moment-text.js";
-import { nameHints } from "../name-hints.js";
+import { type Answer, formatList, healthyAnswer, problemAnswer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { findDeletion } from "../broken-reference.ts";
+import { agoText } from "../moment-text.ts";
+import { nameHints } from "../name-hints.ts";
 
 export interface CertificateUse {
   /** The ingress or gateway that uses the secret. */

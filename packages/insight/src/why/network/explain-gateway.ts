@@ -8,14 +8,14 @@ import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Condition } from "@sagong/api/gen/meta-v1";
 import { CONTROLLER_NAME } from "@sagong/api/kinds";
 import { formatCount } from "@sagong/base";
-import { referencesOf } from "../../references/references-of.js";
-import { type Answer, combineProblems, nameOf, problemAnswer, healthyAnswer } from "../answer.js";
-import { explainFinalizers } from "../explain-deletion.js";
-import type { Facts } from "../facts.js";
-import { explainUnobservedGeneration } from "../unobserved-change.js";
-import { explainAcme } from "./explain-acme.js";
-import { type CertificateUse, explainCertificate } from "./explain-certificate.js";
-import { type BackendUse, followBackend } from "./follow-backend.js";
+import { referencesOf } from "../../references/references-of.ts";
+import { type Answer, combineProblems, nameOf, problemAnswer, healthyAnswer } from "../answer.ts";
+import { explainFinalizers } from "../explain-deletion.ts";
+import type { Facts } from "../facts.ts";
+import { explainUnobservedGeneration } from "../unobserved-change.ts";
+import { explainAcme } from "./explain-acme.ts";
+import { type CertificateUse, explainCertificate } from "./explain-certificate.ts";
+import { type BackendUse, followBackend } from "./follow-backend.ts";
 
 /** `names` are the listeners that matter. Default: all. */
 export function explainGateway(

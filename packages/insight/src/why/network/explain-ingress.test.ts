@@ -16,7 +16,7 @@ import {
 import { ACME_SETTINGS, issuedAnnotations } from "@sagong/api/extensions";
 import { podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
-import { explainFirstObject } from "../testing/why-of.js";
+import { explainFirstObject } from "../testing/why-of.ts";
 
 function object(resource: Resource, name: string, parts: object = {}): KubeObject {
   const place = resource.namespaced ? { namespace: "default" } : {};

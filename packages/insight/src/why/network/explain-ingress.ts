@@ -24,15 +24,15 @@ import {
   problemAnswer,
   healthyAnswer,
   withNamespace,
-} from "../answer.js";
-import { explainFinalizers } from "../explain-deletion.js";
-import type { Facts } from "../facts.js";
-import { createLookup } from "../object-index.js";
-import { mergeSimilarAnswers } from "../similar-answers.js";
-import { transientAfterChange } from "../unobserved-change.js";
-import { explainAcme } from "./explain-acme.js";
-import { coversHost, explainCertificate } from "./explain-certificate.js";
-import { type BackendUse, followBackend } from "./follow-backend.js";
+} from "../answer.ts";
+import { explainFinalizers } from "../explain-deletion.ts";
+import type { Facts } from "../facts.ts";
+import { createLookup } from "../object-index.ts";
+import { mergeSimilarAnswers } from "../similar-answers.ts";
+import { transientAfterChange } from "../unobserved-change.ts";
+import { explainAcme } from "./explain-acme.ts";
+import { coversHost, explainCertificate } from "./explain-certificate.ts";
+import { type BackendUse, followBackend } from "./follow-backend.ts";
 
 interface LocatedBackend {
   readonly backend: IngressBackend | undefined;

@@ -4,16 +4,16 @@ import type { Service, ServicePort } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
 import { isReady } from "@sagong/api/types";
 import { formatCount } from "@sagong/base";
-import { referencesOf } from "../../references/references-of.js";
-import { type Answer, nameOf, problemAnswer, withNamespace } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { isFromCompose } from "../pods/links/pod-targets.js";
-import { explainFinished, explainPodProblems } from "../workloads/owned-pods.js";
-import { explainClosedService } from "../services/blocked-connections.js";
-import { explainNoEndpoints } from "../services/explain-endpoints.js";
-import { isActivePod, matchedPods } from "../services/service-pods.js";
-import { remarkInSurvey } from "../remarks.js";
-import { transientFor } from "../unobserved-change.js";
+import { referencesOf } from "../../references/references-of.ts";
+import { type Answer, nameOf, problemAnswer, withNamespace } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { isFromCompose } from "../pods/links/pod-targets.ts";
+import { explainFinished, explainPodProblems } from "../workloads/owned-pods.ts";
+import { explainClosedService } from "../services/blocked-connections.ts";
+import { explainNoEndpoints } from "../services/explain-endpoints.ts";
+import { isActivePod, matchedPods } from "../services/service-pods.ts";
+import { remarkInSurvey } from "../remarks.ts";
+import { transientFor } from "../unobserved-change.ts";
 
 export function explainService(facts: Facts, service: Stored<Service>): Answer {
   const about = nameOf("service", service);

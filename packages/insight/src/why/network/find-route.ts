@@ -23,9 +23,9 @@ import {
   routesOfIngresses,
   RouteTable,
 } from "@sagong/network/ingress/routes";
-import type { Facts } from "../facts.js";
-import { coversHost } from "./explain-certificate.js";
-import { controllerOf } from "./explain-ingress.js";
+import type { Facts } from "../facts.ts";
+import { coversHost } from "./explain-certificate.ts";
+import { controllerOf } from "./explain-ingress.ts";
 
 export interface RequestTarget {
   readonly scheme: Entry;

@@ -11,17 +11,17 @@ import {
 } from "@sagong/api/kinds";
 import { portsOf } from "@sagong/api/types";
 import type { ServicePortKey } from "@sagong/network/ingress/routes";
-import { type Answer, formatList, healthyAnswer, nameOf, problemAnswer } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { findDeletion } from "../broken-reference.js";
-import { subjectOf, withSubjects } from "../subjects.js";
-import { explainPodProblems } from "../workloads/owned-pods.js";
-import { explainBlockedProxy, policiesFor } from "../services/blocked-connections.js";
-import { explainNoEndpoints } from "../services/explain-endpoints.js";
-import { explainUnready } from "./explain-service.js";
-import { listenersOf } from "../services/explain-target-ports.js";
-import { answersPartly } from "../services/explain-wide-selector.js";
-import { portsText, readyPods } from "../services/service-pods.js";
+import { type Answer, formatList, healthyAnswer, nameOf, problemAnswer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { findDeletion } from "../broken-reference.ts";
+import { subjectOf, withSubjects } from "../subjects.ts";
+import { explainPodProblems } from "../workloads/owned-pods.ts";
+import { explainBlockedProxy, policiesFor } from "../services/blocked-connections.ts";
+import { explainNoEndpoints } from "../services/explain-endpoints.ts";
+import { explainUnready } from "./explain-service.ts";
+import { listenersOf } from "../services/explain-target-ports.ts";
+import { answersPartly } from "../services/explain-wide-selector.ts";
+import { portsText, readyPods } from "../services/service-pods.ts";
 
 export interface BackendUse {
   /** The ingress or route. */

@@ -1,23 +1,23 @@
 /** Follows a request from a pod to a service: name, DNS, port, policies, pods. Pure. */
 import { PODS, SERVICES, type Stored } from "@sagong/api";
 import type { Pod, Service, ServicePort } from "@sagong/api/gen/core-v1";
-import { type Answer, healthyAnswer, nameOf, problemAnswer } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { findDeletion } from "../broken-reference.js";
-import { hasFixedPorts, serviceNameHints } from "../pods/links/explain-targets.js";
-import { targetsOf } from "../pods/links/pod-targets.js";
-import { subjectOf, withSubjects } from "../subjects.js";
-import { explainPodProblems } from "../workloads/owned-pods.js";
+import { type Answer, healthyAnswer, nameOf, problemAnswer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { findDeletion } from "../broken-reference.ts";
+import { hasFixedPorts, serviceNameHints } from "../pods/links/explain-targets.ts";
+import { targetsOf } from "../pods/links/pod-targets.ts";
+import { subjectOf, withSubjects } from "../subjects.ts";
+import { explainPodProblems } from "../workloads/owned-pods.ts";
 import {
   explainBlockedClient,
   explainBlockedDns,
   explainClosedService,
-} from "../services/blocked-connections.js";
-import { explainNoEndpoints } from "../services/explain-endpoints.js";
-import { explainUnready } from "./explain-service.js";
-import { listVisible } from "./find-route.js";
-import { describePodSteps } from "./follow-backend.js";
-import { isActivePod, onePerOwner, portsText } from "../services/service-pods.js";
+} from "../services/blocked-connections.ts";
+import { explainNoEndpoints } from "../services/explain-endpoints.ts";
+import { explainUnready } from "./explain-service.ts";
+import { listVisible } from "./find-route.ts";
+import { describePodSteps } from "./follow-backend.ts";
+import { isActivePod, onePerOwner, portsText } from "../services/service-pods.ts";
 
 export interface ServiceRequest {
   readonly host: string;

@@ -14,10 +14,10 @@ import {
   problemAnswer,
   withCauses,
   withoutHelp,
-} from "../answer.js";
-import type { Facts } from "../facts.js";
-import { subjectOf, withSubjects } from "../subjects.js";
-import { coversHost, explainCertificate } from "./explain-certificate.js";
+} from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { subjectOf, withSubjects } from "../subjects.ts";
+import { coversHost, explainCertificate } from "./explain-certificate.ts";
 import {
   explainGateway,
   explainRouteStatus,
@@ -25,23 +25,23 @@ import {
   gatewayControllerOf,
   parentsOf,
   routeBackendFields,
-} from "./explain-gateway.js";
+} from "./explain-gateway.ts";
 import {
   backendFieldsOf,
   controllerOf,
   explainAnnotations,
   explainCertificates,
   explainClass,
-} from "./explain-ingress.js";
+} from "./explain-ingress.ts";
 import {
   findRule,
   hostsOf,
   type RequestTarget,
   type RoutingObjects,
   type Rule,
-} from "./find-route.js";
-import { type BackendUse, followBackend } from "./follow-backend.js";
-import { explainLostRule } from "./lost-rule.js";
+} from "./find-route.ts";
+import { type BackendUse, followBackend } from "./follow-backend.ts";
+import { explainLostRule } from "./lost-rule.ts";
 
 export function followFromOutside(
   facts: Facts,

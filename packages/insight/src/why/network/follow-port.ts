@@ -3,17 +3,17 @@ import { NODES, PODS, SERVICES, type Stored } from "@sagong/api";
 import type { Service, ServicePort } from "@sagong/api/gen/core-v1";
 import { findInternalAnnotation } from "@sagong/api/kinds";
 import { browserPortOf } from "@sagong/base";
-import { type Answer, healthyAnswer, nameOf } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { explainPod } from "../pods/explain-pod.js";
-import { SAGONG_INGRESS } from "../services/blocked-connections.js";
-import { explainNoEndpoints } from "../services/explain-endpoints.js";
-import { isActivePod, slicesOf } from "../services/service-pods.js";
-import { withSubjects } from "../subjects.js";
-import { explainPodProblems } from "../workloads/owned-pods.js";
-import { explainProxy, explainUnready } from "./explain-service.js";
-import { listVisible } from "./find-route.js";
-import { describePodSteps } from "./follow-backend.js";
+import { type Answer, healthyAnswer, nameOf } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { explainPod } from "../pods/explain-pod.ts";
+import { SAGONG_INGRESS } from "../services/blocked-connections.ts";
+import { explainNoEndpoints } from "../services/explain-endpoints.ts";
+import { isActivePod, slicesOf } from "../services/service-pods.ts";
+import { withSubjects } from "../subjects.ts";
+import { explainPodProblems } from "../workloads/owned-pods.ts";
+import { explainProxy, explainUnready } from "./explain-service.ts";
+import { listVisible } from "./find-route.ts";
+import { describePodSteps } from "./follow-backend.ts";
 
 export interface Address {
   readonly host: string;

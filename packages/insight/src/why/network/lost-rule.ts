@@ -1,10 +1,10 @@
 /** Finds the change that took away the rule for a request. Pure. */
 import { HTTP_ROUTES, INGRESSES, qualifiedResource, type Resource, type Stored } from "@sagong/api";
-import { type Answer, formatList, nameOf, problemAnswer, withNamespace } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { agoText } from "../moment-text.js";
-import { subjectOf } from "../subjects.js";
-import { findRule, type RequestTarget, type RoutingObjects } from "./find-route.js";
+import { type Answer, formatList, nameOf, problemAnswer, withNamespace } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { agoText } from "../moment-text.ts";
+import { subjectOf } from "../subjects.ts";
+import { findRule, type RequestTarget, type RoutingObjects } from "./find-route.ts";
 
 /** Undefined if no recently changed or deleted ingress or route had such a rule. */
 export function explainLostRule(

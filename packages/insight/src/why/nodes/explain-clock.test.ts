@@ -1,6 +1,6 @@
 import { type KubeObject, NODES } from "@sagong/api";
 import { expect, it } from "vitest";
-import { NOW, explainFirstObject } from "../testing/why-of.js";
+import { NOW, explainFirstObject } from "../testing/why-of.ts";
 
 it.each([
   [600_000, "has a clock that is 10m ahead of this machine's"],

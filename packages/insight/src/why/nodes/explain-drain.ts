@@ -1,8 +1,8 @@
 import { POD_DISRUPTION_BUDGETS, PODS } from "@sagong/api";
 import { hasEnded } from "@sagong/api/types";
-import { type Answer, formatList, nameOf, problemAnswer } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { subjectOf } from "../subjects.js";
+import { type Answer, formatList, nameOf, problemAnswer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { subjectOf } from "../subjects.ts";
 
 /** The disruption budgets that keep pods on a node. A survey explains the budgets themselves. */
 export function explainDrainBlockers(facts: Facts, node: string): readonly Answer[] {

@@ -1,6 +1,6 @@
 import { type KubeObject, NODES } from "@sagong/api";
 import { expect, it } from "vitest";
-import { explainFirstObject } from "../testing/why-of.js";
+import { explainFirstObject } from "../testing/why-of.ts";
 
 function lostNode(timeAdded: string): KubeObject {
   const taint = { key: "node.kubernetes.io/unreachable", effect: "NoExecute", timeAdded };

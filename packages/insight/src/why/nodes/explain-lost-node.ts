@@ -7,8 +7,8 @@ import { HEARTBEAT_TIMEOUT, SSH_DESTINATION } from "@sagong/api/extensions";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration, removeNodeCommand } from "@sagong/api/meta";
 import { hasEnded } from "@sagong/api/types";
-import { type Answer, nameOf, problemAnswer } from "../answer.js";
-import type { Facts } from "../facts.js";
+import { type Answer, nameOf, problemAnswer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
 
 /** Namespace of the leases that kubelets renew every few seconds. */
 const LEASE_NAMESPACE = "kube-node-lease";

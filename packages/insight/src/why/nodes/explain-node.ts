@@ -3,14 +3,14 @@ import type { Stored } from "@sagong/api";
 import { FIX_PREFIX, POD_CHECK_CONDITION, SIMULATED } from "@sagong/api/extensions";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration } from "@sagong/api/meta";
-import { type Answer, nameOf, problemAnswer, healthyAnswer } from "../answer.js";
-import { explainFinalizers } from "../explain-deletion.js";
-import type { Facts } from "../facts.js";
-import { asIntended } from "../remarks.js";
-import { taintHelp, taintText, uncordonHelp } from "../taint-help.js";
-import { explainDrainBlockers } from "./explain-drain.js";
-import { explainLostNode, startHelp } from "./explain-lost-node.js";
-import { explainPressure } from "./explain-pressure.js";
+import { type Answer, nameOf, problemAnswer, healthyAnswer } from "../answer.ts";
+import { explainFinalizers } from "../explain-deletion.ts";
+import type { Facts } from "../facts.ts";
+import { asIntended } from "../remarks.ts";
+import { taintHelp, taintText, uncordonHelp } from "../taint-help.ts";
+import { explainDrainBlockers } from "./explain-drain.ts";
+import { explainLostNode, startHelp } from "./explain-lost-node.ts";
+import { explainPressure } from "./explain-pressure.ts";
 
 /** Smallest clock skew that is reported. Tokens tolerate less than this. */
 const MIN_AHEAD_MS = 60_000;

@@ -5,10 +5,10 @@
 import type { Stored } from "@sagong/api";
 import type { Node, NodeCondition } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
-import { type Answer, nameOf, problemAnswer } from "../answer.js";
-import type { Facts } from "../facts.js";
-import type { NodeHeadroom, PodUsage, HeadroomSignal } from "../questions.js";
-import { amountText } from "../placement/amount-text.js";
+import { type Answer, nameOf, problemAnswer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import type { NodeHeadroom, PodUsage, HeadroomSignal } from "../questions.ts";
+import { amountText } from "../placement/amount-text.ts";
 
 interface Pressure {
   /** The kubelet's signals for this condition. */

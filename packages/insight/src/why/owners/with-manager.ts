@@ -1,7 +1,7 @@
 /** Adds to an answer which tool applies its object. Pure. */
 import type { KubeObject } from "@sagong/api";
-import type { Answer } from "../answer.js";
-import { managerOf, managerText } from "./manager-of.js";
+import type { Answer } from "../answer.ts";
+import { managerOf, managerText } from "./manager-of.ts";
 
 export function withManager(
   answer: Answer,

@@ -1,10 +1,10 @@
 /** Adds to the answer about a pod without a node what a node autoscaler does about it. Pure. */
 import { CONFIG_MAPS, type Stored } from "@sagong/api";
 import type { Event, Pod } from "@sagong/api/gen/core-v1";
-import type { Answer } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { transientFor } from "../unobserved-change.js";
-import { AUTOSCALER_STATUS, findNodeAutoscaler, type NodeAutoscaler } from "./node-autoscaler.js";
+import type { Answer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { transientFor } from "../unobserved-change.ts";
+import { AUTOSCALER_STATUS, findNodeAutoscaler, type NodeAutoscaler } from "./node-autoscaler.ts";
 
 /** By default, both programs give up on a new node after this time. */
 const PROVISIONING_MS = 15 * 60_000;

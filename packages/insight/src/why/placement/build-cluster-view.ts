@@ -24,7 +24,7 @@ import {
   type StorageView,
 } from "@sagong/scheduler/framework";
 import { devicesIn, extendedResourcesOf } from "@sagong/scheduler/plugins";
-import type { Facts } from "../facts.js";
+import type { Facts } from "../facts.ts";
 
 export interface ClusterPart {
   readonly nodes: readonly Stored<Node>[];

@@ -5,9 +5,9 @@
 import { NODES, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { FilterPlugin } from "@sagong/scheduler/framework";
-import type { Facts } from "../facts.js";
-import { type ClusterPart, clusterOf } from "./build-cluster-view.js";
-import { checkPlacement, type Placement } from "./check-placement.js";
+import type { Facts } from "../facts.ts";
+import { type ClusterPart, clusterOf } from "./build-cluster-view.ts";
+import { checkPlacement, type Placement } from "./check-placement.ts";
 
 /** Clusters up to this size are always checked completely. */
 const MAX_NODES = 50;

@@ -14,9 +14,9 @@ import {
   type Refusal,
 } from "@sagong/scheduler/framework";
 import { findUntoleratedTaints } from "@sagong/scheduler/plugins";
-import { taintHelp, taintText, uncordonHelp } from "../taint-help.js";
-import { amountText } from "./amount-text.js";
-import { rulesOf, withoutAffinity } from "./pod-rules.js";
+import { taintHelp, taintText, uncordonHelp } from "../taint-help.ts";
+import { amountText } from "./amount-text.ts";
+import { rulesOf, withoutAffinity } from "./pod-rules.ts";
 
 export interface PlacementBlocker {
   /** Equal for obstacles of the same kind on different nodes. */

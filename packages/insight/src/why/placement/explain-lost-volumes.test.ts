@@ -1,7 +1,7 @@
 import { missingFilesText, mountFailureText } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { missingFolderHelp } from "./explain-lost-volumes.js";
+import { missingFolderHelp } from "./explain-lost-volumes.ts";
 
 const POD: Pod = {
   metadata: { namespace: "shop", name: "db-0" },

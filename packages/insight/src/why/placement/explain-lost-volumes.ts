@@ -3,9 +3,9 @@ import { missingFilesText, NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES }
 import { savedClaimsOf } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { nodeNamesOfVolume, volumeClaimNames } from "@sagong/api/types";
-import { type Answer, problemAnswer, withNamespace } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { retainCommand } from "../storage/retain-command.js";
+import { type Answer, problemAnswer, withNamespace } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { retainCommand } from "../storage/retain-command.ts";
 
 const HOSTNAME = "kubernetes.io/hostname";
 /** Matches the node agent's event, and captures the claim's name and the folder. */

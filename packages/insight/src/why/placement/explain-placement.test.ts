@@ -3,7 +3,7 @@ import type { Node, PodSpec } from "@sagong/api/gen/core-v1";
 import { DEFAULT_PLUGINS } from "@sagong/scheduler/plugins";
 import { nodeOf, type NodeOptions, podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
-import { explainFirstObject, explainGivenPod } from "../testing/why-of.js";
+import { explainFirstObject, explainGivenPod } from "../testing/why-of.ts";
 
 const node = (name: string, parts: NodeOptions = {}): Node => ({
   apiVersion: "v1",

@@ -6,14 +6,14 @@ import { NODES, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Plugins } from "@sagong/scheduler/framework";
 import { DEFAULT_PLUGINS } from "@sagong/scheduler/plugins";
-import { type Answer, nameOf, problemAnswer } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { transientFor } from "../unobserved-change.js";
-import { amountText } from "./amount-text.js";
-import { checkNodes } from "./check-nodes.js";
-import type { NodeFit, PlacementBlocker } from "./check-placement.js";
-import { explainLostVolumes } from "./explain-lost-volumes.js";
-import { explainWithoutNodes } from "./explain-without-nodes.js";
+import { type Answer, nameOf, problemAnswer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { transientFor } from "../unobserved-change.ts";
+import { amountText } from "./amount-text.ts";
+import { checkNodes } from "./check-nodes.ts";
+import type { NodeFit, PlacementBlocker } from "./check-placement.ts";
+import { explainLostVolumes } from "./explain-lost-volumes.ts";
+import { explainWithoutNodes } from "./explain-without-nodes.ts";
 
 /** Maximum number of solutions. Each one is sufficient on its own. */
 const MAX_WAYS = 3;

@@ -2,8 +2,8 @@
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { podRequests } from "@sagong/scheduler/framework";
-import { type Answer, formatList, nameOf, problemAnswer } from "../answer.js";
-import { amountText } from "./amount-text.js";
+import { type Answer, formatList, nameOf, problemAnswer } from "../answer.ts";
+import { amountText } from "./amount-text.ts";
 
 /** The scheduler's message names the obstacles. The pod has the values that they are about. */
 export function explainWithoutNodes(pod: Stored<Pod>): Answer {

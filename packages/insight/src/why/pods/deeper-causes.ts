@@ -4,15 +4,15 @@
  */
 import { PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { explainMissingPermission, explainRefusedRequests } from "../access/explain-account.js";
-import { type Answer, problemAnswer, VERDICTS } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { findDeletionRequest } from "../broken-reference.js";
-import { explainFailingTargets, type PodFailure } from "./links/explain-targets.js";
-import { explainFailingClaims, explainMissingPullSecrets } from "./links/next-start.js";
-import { agoText } from "../moment-text.js";
-import { dataReferencesOf, explainMissingReferences } from "./missing-references.js";
-import { isProtocolMismatch } from "./probe-text.js";
+import { explainMissingPermission, explainRefusedRequests } from "../access/explain-account.ts";
+import { type Answer, problemAnswer, VERDICTS } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { findDeletionRequest } from "../broken-reference.ts";
+import { explainFailingTargets, type PodFailure } from "./links/explain-targets.ts";
+import { explainFailingClaims, explainMissingPullSecrets } from "./links/next-start.ts";
+import { agoText } from "../moment-text.ts";
+import { dataReferencesOf, explainMissingReferences } from "./missing-references.ts";
+import { isProtocolMismatch } from "./probe-text.ts";
 
 /** Fields of the failures in which the program still runs, or was stopped by a probe. */
 const OF_THE_PROGRAM = /(?:Probe|initContainers\[\d+\])$/;

@@ -1,7 +1,7 @@
 /** Explains a liveness probe that ends a container before its program can start. Pure. */
 import type { ContainerStateTerminated } from "@sagong/api/gen/core-v1";
-import { type Answer, nameOf, problemAnswer } from "../answer.js";
-import type { FailingContainer } from "./explain-setup.js";
+import { type Answer, nameOf, problemAnswer } from "../answer.ts";
+import type { FailingContainer } from "./explain-setup.ts";
 
 /** Many programs need this long to open their port. The defaults of a probe allow twice as much. */
 const START_SECONDS = 10;

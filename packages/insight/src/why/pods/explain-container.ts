@@ -27,11 +27,11 @@ import {
   VERDICTS,
   withNamespace,
   withoutHelp,
-} from "../answer.js";
-import type { Facts } from "../facts.js";
-import type { LogRun } from "../questions.js";
-import { transientFor } from "../unobserved-change.js";
-import type { Symptom } from "./change-relevance.js";
+} from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import type { LogRun } from "../questions.ts";
+import { transientFor } from "../unobserved-change.ts";
+import type { Symptom } from "./change-relevance.ts";
 import {
   eventsAbout,
   livenessFailure,
@@ -39,20 +39,20 @@ import {
   pullFailure,
   reasonsSince,
   timeOf,
-} from "./container-events.js";
-import { explainEarlyProbe } from "./early-probe.js";
-import { decidingLines } from "../logs/deciding-lines.js";
-import { explainHealth } from "./explain-health.js";
-import { runsToCompletion } from "./explain-lingering.js";
-import { explainSentImage } from "./explain-sent-image.js";
-import { explainSetup } from "./explain-setup.js";
-import { hostProcessHelp } from "./host-process-help.js";
-import { imageHelp, isRegistryUnreachable } from "./image-help.js";
-import { podTemplate, templateHelp } from "./pod-template.js";
-import { canKillContainer, portHelp } from "./port-help.js";
-import { probeResponseText, probeHelp, probeText, slowStartHelp } from "./probe-text.js";
-import { crashTimes, recentChanges } from "./recent-change.js";
-import { volumeHelp } from "./volume-help.js";
+} from "./container-events.ts";
+import { explainEarlyProbe } from "./early-probe.ts";
+import { decidingLines } from "../logs/deciding-lines.ts";
+import { explainHealth } from "./explain-health.ts";
+import { runsToCompletion } from "./explain-lingering.ts";
+import { explainSentImage } from "./explain-sent-image.ts";
+import { explainSetup } from "./explain-setup.ts";
+import { hostProcessHelp } from "./host-process-help.ts";
+import { imageHelp, isRegistryUnreachable } from "./image-help.ts";
+import { podTemplate, templateHelp } from "./pod-template.ts";
+import { canKillContainer, portHelp } from "./port-help.ts";
+import { probeResponseText, probeHelp, probeText, slowStartHelp } from "./probe-text.ts";
+import { crashTimes, recentChanges } from "./recent-change.ts";
+import { volumeHelp } from "./volume-help.ts";
 
 export interface LocatedContainer {
   readonly pod: Stored<Pod>;

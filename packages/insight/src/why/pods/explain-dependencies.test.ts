@@ -2,8 +2,8 @@ import { PODS, REPLICA_SETS } from "@sagong/api";
 import { HEALTH_CONDITION, RESTART_POLICY, WAIT_FOR } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { NODE, object, ownerMetadata, sentencesOf } from "../testing/given-objects.js";
-import { explainFirstObject } from "../testing/why-of.js";
+import { NODE, object, ownerMetadata, sentencesOf } from "../testing/given-objects.ts";
+import { explainFirstObject } from "../testing/why-of.ts";
 
 const containers = [{ name: "db", image: "db" }];
 const db = (state: object, conditions: readonly object[] = []): Pod =>

@@ -2,8 +2,8 @@
 import { PODS, type Stored } from "@sagong/api";
 import { serviceState, WAIT_FOR } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { type Answer, nameOf, problemAnswer, withNamespace } from "../answer.js";
-import type { Facts } from "../facts.js";
+import { type Answer, nameOf, problemAnswer, withNamespace } from "../answer.ts";
+import type { Facts } from "../facts.ts";
 
 export function explainDependencies(
   facts: Facts,

@@ -3,9 +3,9 @@ import type { Stored } from "@sagong/api";
 import { HEALTH_CHECK, healthOf } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
-import { type Answer, nameOf, problemAnswer } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { probeHelp, probeText } from "./probe-text.js";
+import { type Answer, nameOf, problemAnswer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { probeHelp, probeText } from "./probe-text.ts";
 
 /** Undefined if the first container has no such check, or passes it. */
 export function explainHealth(

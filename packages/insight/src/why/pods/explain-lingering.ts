@@ -1,8 +1,8 @@
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { type Answer, formatList, nameOf, problemAnswer } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { transientFor } from "../unobserved-change.js";
+import { type Answer, formatList, nameOf, problemAnswer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { transientFor } from "../unobserved-change.ts";
 
 /** Containers that share a job's work may end this much apart. */
 const FINISHING_MS = 300_000;

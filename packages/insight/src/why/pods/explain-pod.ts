@@ -6,7 +6,7 @@ import { hasFinished, HOST_PROCESS_FORBIDDEN, WAIT_FOR } from "@sagong/api/exten
 import type { Container, Event, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration } from "@sagong/api/meta";
 import { hasEnded, volumeClaimName } from "@sagong/api/types";
-import { accountOf, explainRefusedRequests } from "../access/explain-account.js";
+import { accountOf, explainRefusedRequests } from "../access/explain-account.ts";
 import {
   type Answer,
   combineProblems,
@@ -17,38 +17,38 @@ import {
   withCauses,
   withNamespace,
   withoutHelp,
-} from "../answer.js";
-import { explainBrokenReferences } from "../broken-reference.js";
-import { CLEANUP_MS, explainFinalizers } from "../explain-deletion.js";
-import type { Facts } from "../facts.js";
-import { agoText } from "../moment-text.js";
-import { explainNodeReadiness } from "../nodes/explain-node.js";
-import { explainPressure } from "../nodes/explain-pressure.js";
-import { lostNodeHelp, missingFolderHelp } from "../placement/explain-lost-volumes.js";
-import { explainPlacement } from "../placement/explain-placement.js";
-import type { PodsExplainer } from "../services/explain-endpoints.js";
-import { policiesOf } from "../services/explain-policy.js";
-import { explainClaim } from "../storage/explain-claim.js";
-import { transientFor } from "../unobserved-change.js";
-import { timeOf } from "./container-events.js";
-import { withDeeperCauses } from "./deeper-causes.js";
+} from "../answer.ts";
+import { explainBrokenReferences } from "../broken-reference.ts";
+import { CLEANUP_MS, explainFinalizers } from "../explain-deletion.ts";
+import type { Facts } from "../facts.ts";
+import { agoText } from "../moment-text.ts";
+import { explainNodeReadiness } from "../nodes/explain-node.ts";
+import { explainPressure } from "../nodes/explain-pressure.ts";
+import { lostNodeHelp, missingFolderHelp } from "../placement/explain-lost-volumes.ts";
+import { explainPlacement } from "../placement/explain-placement.ts";
+import type { PodsExplainer } from "../services/explain-endpoints.ts";
+import { policiesOf } from "../services/explain-policy.ts";
+import { explainClaim } from "../storage/explain-claim.ts";
+import { transientFor } from "../unobserved-change.ts";
+import { timeOf } from "./container-events.ts";
+import { withDeeperCauses } from "./deeper-causes.ts";
 import {
   explainContainer,
   hasNodeJustStarted,
   type LocatedContainer,
-} from "./explain-container.js";
-import { explainDependencies } from "./explain-dependencies.js";
-import { explainLingering } from "./explain-lingering.js";
-import { hostProcessHelp } from "./host-process-help.js";
-import { explainTargets } from "./links/explain-targets.js";
-import { explainNextStart } from "./links/next-start.js";
-import { explainStaleAddresses } from "./links/stale-addresses.js";
-import { explainStaleVariables } from "./links/stale-variables.js";
-import { explainMissingPath } from "./missing-path.js";
-import { dataReferencesOf, explainMissingReferences } from "./missing-references.js";
-import { podTemplate } from "./pod-template.js";
-import { withNodeAutoscaler } from "../owners/with-node-autoscaler.js";
-import { explainHeldClaims } from "../storage/explain-held-claims.js";
+} from "./explain-container.ts";
+import { explainDependencies } from "./explain-dependencies.ts";
+import { explainLingering } from "./explain-lingering.ts";
+import { hostProcessHelp } from "./host-process-help.ts";
+import { explainTargets } from "./links/explain-targets.ts";
+import { explainNextStart } from "./links/next-start.ts";
+import { explainStaleAddresses } from "./links/stale-addresses.ts";
+import { explainStaleVariables } from "./links/stale-variables.ts";
+import { explainMissingPath } from "./missing-path.ts";
+import { dataReferencesOf, explainMissingReferences } from "./missing-references.ts";
+import { podTemplate } from "./pod-template.ts";
+import { withNodeAutoscaler } from "../owners/with-node-autoscaler.ts";
+import { explainHeldClaims } from "../storage/explain-held-claims.ts";
 
 /** Maximum length of a chain of pods, each of which fails because of the next one. */
 const MAX_CHAIN = 4;

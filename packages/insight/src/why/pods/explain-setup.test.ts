@@ -1,10 +1,10 @@
 /** Failures of programs that a setting of their container explains, and similar ones that none does. */
 import { type KubeObject, PODS, SECRETS } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { type Answer, firstCause } from "../answer.js";
-import { CRASHING, NODE, object } from "../testing/given-objects.js";
-import { configMap } from "../testing/given-shop.js";
-import { explainFirstObject } from "../testing/why-of.js";
+import { type Answer, firstCause } from "../answer.ts";
+import { CRASHING, NODE, object } from "../testing/given-objects.ts";
+import { configMap } from "../testing/given-shop.ts";
+import { explainFirstObject } from "../testing/why-of.ts";
 
 const CONTAINER = "spec.containers[0]";
 

@@ -5,10 +5,10 @@
 import { NODES, SECRETS, type Stored } from "@sagong/api";
 import { decodeBase64 } from "@sagong/api/codec";
 import type { Container, ContainerStatus, Pod, Volume, VolumeMount } from "@sagong/api/gen/core-v1";
-import { type Answer, nameOf, problemAnswer } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { dataReferencesOf } from "./missing-references.js";
-import { isHostProcess, NOT_FOUND, pathsIn } from "./volume-help.js";
+import { type Answer, nameOf, problemAnswer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { dataReferencesOf } from "./missing-references.ts";
+import { isHostProcess, NOT_FOUND, pathsIn } from "./volume-help.ts";
 
 export interface FailingContainer {
   readonly pod: Stored<Pod>;

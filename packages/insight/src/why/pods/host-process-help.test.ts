@@ -1,7 +1,7 @@
 import type { KubeObject } from "@sagong/api";
 import { podOf } from "@sagong/scheduler/testing";
 import { expect, it } from "vitest";
-import { explainGivenPod } from "../testing/why-of.js";
+import { explainGivenPod } from "../testing/why-of.ts";
 
 const reason = "HostProcessForbidden";
 const message = "The pod may not run as processes of the machine: its namespace forbids it";

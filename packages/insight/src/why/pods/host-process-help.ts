@@ -2,7 +2,7 @@
 import { NODES } from "@sagong/api";
 import { isHostImage, PROCESS_HANDLER } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { Facts } from "../facts.js";
+import type { Facts } from "../facts.ts";
 
 /** Advice for a container that waits with the reason HostProcessForbidden. */
 export function hostProcessHelp(facts: Facts, pod: Pod): readonly string[] {

@@ -2,8 +2,8 @@ import type { KubeObject } from "@sagong/api";
 import type { Event, PersistentVolumeSpec, Volume } from "@sagong/api/gen/core-v1";
 import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
-import type { Answer } from "../answer.js";
-import { explainGivenPod } from "../testing/why-of.js";
+import type { Answer } from "../answer.ts";
+import { explainGivenPod } from "../testing/why-of.ts";
 
 const NODE = {
   apiVersion: "v1",

@@ -11,8 +11,8 @@ import {
 import type { Pod, Volume } from "@sagong/api/gen/core-v1";
 import { volumeClaimName } from "@sagong/api/types";
 import { quoteIfNeeded } from "@sagong/base";
-import { type Answer, nameOf, problemAnswer } from "../answer.js";
-import type { Facts } from "../facts.js";
+import { type Answer, nameOf, problemAnswer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
 
 /** Messages of the kubelet (`hostPath type check failed: PATH is not a directory`), and `wrongPathText`. */
 const MISSING = new RegExp(

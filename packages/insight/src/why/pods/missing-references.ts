@@ -1,11 +1,11 @@
 /** Finds missing objects that a pod needs: config maps, secrets, their keys, and claims. Pure. */
 import { PODS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { ObjectReference } from "../../references/object-reference.js";
-import { referencesOf } from "../../references/references-of.js";
-import { type Answer, nameOf } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { explainBrokenReferences, isDataReference } from "../broken-reference.js";
+import type { ObjectReference } from "../../references/object-reference.ts";
+import { referencesOf } from "../../references/references-of.ts";
+import { type Answer, nameOf } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { explainBrokenReferences, isDataReference } from "../broken-reference.ts";
 
 export function explainMissingReferences(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
   return explainBrokenReferences(facts, { about: nameOf("pod", pod) }, dataReferencesOf(pod));

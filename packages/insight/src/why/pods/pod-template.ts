@@ -17,8 +17,8 @@ import { RESTART_ON_CHANGE, SERVICE_REVISION } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import { revisionOf } from "@sagong/api/types";
-import { nameOf, withNamespace } from "../answer.js";
-import type { Facts } from "../facts.js";
+import { nameOf, withNamespace } from "../answer.ts";
+import type { Facts } from "../facts.ts";
 
 export interface PodTemplate {
   readonly workload: KubeObject;

@@ -5,8 +5,8 @@
  */
 import { MESSAGE_PARTS, PODS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { Facts } from "../facts.js";
-import { podTemplate } from "./pod-template.js";
+import type { Facts } from "../facts.ts";
+import { podTemplate } from "./pod-template.ts";
 
 export interface PortHolder {
   /** Undefined if the program belongs to no pod. */

@@ -1,7 +1,7 @@
 /** Describes probes: the request, the response, and solutions. Pure. */
 import type { Container, Probe } from "@sagong/api/gen/core-v1";
 import { quoteIfNeeded } from "@sagong/base";
-import { formatList } from "../answer.js";
+import { formatList } from "../answer.ts";
 
 /** Errors of Go, Node.js and OpenSSL which show that the port speaks another protocol. */
 const MISMATCHES = [

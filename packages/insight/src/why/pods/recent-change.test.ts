@@ -3,10 +3,10 @@ import type { Event, Pod } from "@sagong/api/gen/core-v1";
 import { changedFields } from "@sagong/api/patch";
 import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { expect, it } from "vitest";
-import { groupIncidents } from "../../status/incidents.js";
-import type { PastChange } from "../questions.js";
-import { object } from "../testing/given-objects.js";
-import { explainFirstObject } from "../testing/why-of.js";
+import { groupIncidents } from "../../status/incidents.ts";
+import type { PastChange } from "../questions.ts";
+import { object } from "../testing/given-objects.ts";
+import { explainFirstObject } from "../testing/why-of.ts";
 
 const FAILED = "2026-01-01T00:09:00Z";
 const conditions = [{ type: "Ready", status: "True" }];

@@ -25,8 +25,8 @@ import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { ContainerStateTerminated, Event, Pod } from "@sagong/api/gen/core-v1";
 import { type FieldChange, fieldChangeText } from "@sagong/api/patch";
 import { isRecord } from "@sagong/base";
-import type { ObjectReference } from "../../references/object-reference.js";
-import { referencesOf } from "../../references/references-of.js";
+import type { ObjectReference } from "../../references/object-reference.ts";
+import { referencesOf } from "../../references/references-of.ts";
 import {
   type Answer,
   formatList,
@@ -34,16 +34,16 @@ import {
   nameOf,
   problemAnswer,
   withNamespace,
-} from "../answer.js";
-import { revertAdvice } from "../changes/revert-advice.js";
-import { knownChanges } from "../changes/traced-changes.js";
-import type { Facts } from "../facts.js";
-import type { PastChange } from "../questions.js";
-import { agoText, beforeText } from "../moment-text.js";
-import { isQuoted, type Relevance, relevanceOf, type Symptom } from "./change-relevance.js";
-import { timeOf } from "./container-events.js";
-import { dataReferencesOf } from "./missing-references.js";
-import { isComposeService, podTemplate, restartsOnChange } from "./pod-template.js";
+} from "../answer.ts";
+import { revertAdvice } from "../changes/revert-advice.ts";
+import { knownChanges } from "../changes/traced-changes.ts";
+import type { Facts } from "../facts.ts";
+import type { PastChange } from "../questions.ts";
+import { agoText, beforeText } from "../moment-text.ts";
+import { isQuoted, type Relevance, relevanceOf, type Symptom } from "./change-relevance.ts";
+import { timeOf } from "./container-events.ts";
+import { dataReferencesOf } from "./missing-references.ts";
+import { isComposeService, podTemplate, restartsOnChange } from "./pod-template.ts";
 
 /**
  * Maximum age of a relevant change. An older change is unlikely to be the cause, because the

@@ -2,10 +2,10 @@
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { formatCount } from "@sagong/base";
-import { type Answer, healthyAnswer, nameOf, withCauses } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { latestPodChange, RECENT_MS } from "./recent-change.js";
-import { countedLineText } from "../logs/error-tally.js";
+import { type Answer, healthyAnswer, nameOf, withCauses } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { latestPodChange, RECENT_MS } from "./recent-change.ts";
+import { countedLineText } from "../logs/error-tally.ts";
 
 const TAIL = { tailLines: 2_000, limitBytes: 4 * 1024 * 1024, keepsAll: true };
 const SHOWN_KINDS = 3;

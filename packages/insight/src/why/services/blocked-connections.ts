@@ -21,11 +21,11 @@ import {
   TrafficPlan,
   usesHostNetwork,
 } from "@sagong/network/network-policy/plan";
-import { type Answer, formatList, nameOf, problemAnswer } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { subjectOf } from "../subjects.js";
-import { policyText } from "./policy-text.js";
-import { onePerOwner, readyPods, slicesOf } from "./service-pods.js";
+import { type Answer, formatList, nameOf, problemAnswer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { subjectOf } from "../subjects.ts";
+import { policyText } from "./policy-text.ts";
+import { onePerOwner, readyPods, slicesOf } from "./service-pods.ts";
 
 export interface Destination {
   readonly service: Service;

@@ -2,11 +2,11 @@
 import { PODS, type Stored } from "@sagong/api";
 import type { Service, ServicePort } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
-import { serviceAddressesOf } from "../../references/service-addresses.js";
-import type { Facts } from "../facts.js";
-import type { LoggedError } from "../logs/error-tally.js";
-import { lastErrors } from "../logs/recent-errors.js";
-import { onePerOwner } from "./service-pods.js";
+import { serviceAddressesOf } from "../../references/service-addresses.ts";
+import type { Facts } from "../facts.ts";
+import type { LoggedError } from "../logs/error-tally.ts";
+import { lastErrors } from "../logs/recent-errors.ts";
+import { onePerOwner } from "./service-pods.ts";
 
 const MAX_CLIENTS = 4;
 const NO_CONNECTION = /refused|timeout|timed ?out|unreachable|no route/i;

@@ -12,13 +12,13 @@ import {
   nameOf,
   problemAnswer,
   withNamespace,
-} from "../answer.js";
-import { explainFinalizers } from "../explain-deletion.js";
-import type { Facts } from "../facts.js";
-import { transientAfterChange } from "../unobserved-change.js";
-import { declaredPorts, explainTargetPorts } from "./explain-target-ports.js";
-import { explainWideSelector } from "./explain-wide-selector.js";
-import { isActivePod, selectedWorkloads, slicesOf } from "./service-pods.js";
+} from "../answer.ts";
+import { explainFinalizers } from "../explain-deletion.ts";
+import type { Facts } from "../facts.ts";
+import { transientAfterChange } from "../unobserved-change.ts";
+import { declaredPorts, explainTargetPorts } from "./explain-target-ports.ts";
+import { explainWideSelector } from "./explain-wide-selector.ts";
+import { isActivePod, selectedWorkloads, slicesOf } from "./service-pods.ts";
 
 export type PodsExplainer = (facts: Facts, pods: readonly Stored<Pod>[]) => readonly Answer[];
 

@@ -2,8 +2,8 @@ import { type KubeObject, NETWORK_POLICIES, PODS, type Resource } from "@sagong/
 import type { NetworkPolicySpec } from "@sagong/api/gen/networking-v1";
 import { namespaceObject, podObject, policyObject } from "@sagong/network/testing";
 import { describe, expect, it } from "vitest";
-import type { Answer } from "../answer.js";
-import { explainFirstObject } from "../testing/why-of.js";
+import type { Answer } from "../answer.ts";
+import { explainFirstObject } from "../testing/why-of.ts";
 
 const pod = (key: string, address: string, ports: readonly number[] = []): KubeObject => {
   const own = podObject(key, {

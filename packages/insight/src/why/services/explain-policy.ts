@@ -25,10 +25,10 @@ import {
   usesHostNetwork,
   TrafficPlan,
 } from "@sagong/network/network-policy/plan";
-import { type Answer, formatList, nameOf, problemAnswer, healthyAnswer } from "../answer.js";
-import { explainFinalizers } from "../explain-deletion.js";
-import type { Facts } from "../facts.js";
-import { policyText, portText } from "./policy-text.js";
+import { type Answer, formatList, nameOf, problemAnswer, healthyAnswer } from "../answer.ts";
+import { explainFinalizers } from "../explain-deletion.ts";
+import type { Facts } from "../facts.ts";
+import { policyText, portText } from "./policy-text.ts";
 
 /** Maximum number of ports and groups of pods in an answer. More would hide the important ones. */
 const SHOWN = 5;

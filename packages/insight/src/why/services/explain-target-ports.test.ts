@@ -1,8 +1,8 @@
 import { SERVICES } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import type { Listener } from "../questions.js";
-import { explainFirstObject } from "../testing/why-of.js";
+import type { Listener } from "../questions.ts";
+import { explainFirstObject } from "../testing/why-of.ts";
 
 const POD: Pod = {
   apiVersion: "v1",

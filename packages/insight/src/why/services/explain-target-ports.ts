@@ -4,13 +4,13 @@ import { PLACEHOLDER_PORT } from "@sagong/api/extensions";
 import type { ContainerPort, Pod, Service, ServicePort } from "@sagong/api/gen/core-v1";
 import { portsOf } from "@sagong/api/types";
 import { hostAndPort } from "@sagong/base";
-import { type Answer, formatList, nameOf, problemAnswer } from "../answer.js";
-import type { Facts } from "../facts.js";
-import type { Listener } from "../questions.js";
-import { onePerOwner } from "./service-pods.js";
-import { judgeSuspicion } from "../logs/recent-errors.js";
-import { clientErrors } from "./client-errors.js";
-import { transientFor } from "../unobserved-change.js";
+import { type Answer, formatList, nameOf, problemAnswer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import type { Listener } from "../questions.ts";
+import { onePerOwner } from "./service-pods.ts";
+import { judgeSuspicion } from "../logs/recent-errors.ts";
+import { clientErrors } from "./client-errors.ts";
+import { transientFor } from "../unobserved-change.ts";
 
 /** Maximum number of pods that are checked. The pods of a service are usually similar. */
 const ASKED = 3;

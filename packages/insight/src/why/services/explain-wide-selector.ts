@@ -2,10 +2,10 @@
 import { type KubeObject, REPLICA_SETS, type Stored } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { portsOf } from "@sagong/api/types";
-import { type Answer, formatList, nameOf, problemAnswer } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { explainTargetPorts, type UsedPorts } from "./explain-target-ports.js";
-import { onePerOwner, readyPods } from "./service-pods.js";
+import { type Answer, formatList, nameOf, problemAnswer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { explainTargetPorts, type UsedPorts } from "./explain-target-ports.ts";
+import { onePerOwner, readyPods } from "./service-pods.ts";
 
 /** Maximum number of workloads that are checked. */
 const ASKED = 8;

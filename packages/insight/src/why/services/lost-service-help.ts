@@ -4,9 +4,9 @@ import { RELEASED_BY } from "@sagong/api/extensions";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Service } from "@sagong/api/gen/core-v1";
 import { matchesLabels } from "@sagong/api/selectors";
-import { formatList, nameOf, withNamespace } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { isActivePod, selectedWorkloads } from "./service-pods.js";
+import { formatList, nameOf, withNamespace } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { isActivePod, selectedWorkloads } from "./service-pods.ts";
 
 /** Undefined if `undo`, the command that restores the service alone, may be enough. */
 export function lostServiceHelp(

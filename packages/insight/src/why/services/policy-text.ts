@@ -11,7 +11,7 @@ import type {
   PortMatch,
   TrafficRule,
 } from "@sagong/network/network-policy/plan";
-import { formatList } from "../answer.js";
+import { formatList } from "../answer.ts";
 
 export function policyText({ subjects, ingress, egress }: PolicyRules): string {
   const rule = ({ peers, ports }: TrafficRule): string => {

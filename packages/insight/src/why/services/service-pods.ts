@@ -14,8 +14,8 @@ import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { SERVICE_LABEL } from "@sagong/api/kinds";
 import { matchesLabels } from "@sagong/api/selectors";
 import { hasEnded, isReady } from "@sagong/api/types";
-import { formatList, nameOf } from "../answer.js";
-import type { Facts } from "../facts.js";
+import { formatList, nameOf } from "../answer.ts";
+import type { Facts } from "../facts.ts";
 
 export function matchedPods(facts: Facts, { metadata, spec }: Service): readonly Stored<Pod>[] {
   const { selector: matchLabels = {}, type } = spec ?? {};

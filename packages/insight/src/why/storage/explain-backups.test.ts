@@ -1,9 +1,9 @@
 import { backupCondition, type BackupState } from "@sagong/api/extensions";
 import { expect, it } from "vitest";
-import type { Answer } from "../answer.js";
-import { Facts } from "../facts.js";
-import type { Reply } from "../questions.js";
-import { explainClaim } from "./explain-claim.js";
+import type { Answer } from "../answer.ts";
+import { Facts } from "../facts.ts";
+import type { Reply } from "../questions.ts";
+import { explainClaim } from "./explain-claim.ts";
 
 const HOUR_MS = 3_600_000;
 const SAVED = {

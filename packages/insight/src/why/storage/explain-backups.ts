@@ -8,9 +8,9 @@ import {
   savedIdleClaim,
 } from "@sagong/api/extensions";
 import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
-import { type Answer, healthyAnswer, nameOf, problemAnswer, withNamespace } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { agoText } from "../moment-text.js";
+import { type Answer, healthyAnswer, nameOf, problemAnswer, withNamespace } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { agoText } from "../moment-text.ts";
 
 /** `text` describes the claim without its backups. */
 export function withBackupState(

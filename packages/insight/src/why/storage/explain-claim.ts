@@ -28,16 +28,16 @@ import {
   nameOf,
   problemAnswer,
   healthyAnswer,
-} from "../answer.js";
-import { withBackupState } from "./explain-backups.js";
-import { explainUnfitVolumes } from "./explain-unfit-volumes.js";
-import { explainDataSource } from "./explain-data-source.js";
-import { explainFinalizers } from "../explain-deletion.js";
-import type { Facts } from "../facts.js";
-import { findDeletionRequest } from "../broken-reference.js";
-import { agoText } from "../moment-text.js";
-import { transientFor } from "../unobserved-change.js";
-import { retainCommand } from "./retain-command.js";
+} from "../answer.ts";
+import { withBackupState } from "./explain-backups.ts";
+import { explainUnfitVolumes } from "./explain-unfit-volumes.ts";
+import { explainDataSource } from "./explain-data-source.ts";
+import { explainFinalizers } from "../explain-deletion.ts";
+import type { Facts } from "../facts.ts";
+import { findDeletionRequest } from "../broken-reference.ts";
+import { agoText } from "../moment-text.ts";
+import { transientFor } from "../unobserved-change.ts";
+import { retainCommand } from "./retain-command.ts";
 
 /** The time that a working provisioner may need for a volume. */
 const PROVISIONING_MS = 60_000;

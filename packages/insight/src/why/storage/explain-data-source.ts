@@ -7,9 +7,9 @@ import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
 import { toWholeUnits } from "@sagong/api/meta";
 import { LOCAL_PROVISIONER } from "@sagong/api/types";
-import { type Answer, nameOf, problemAnswer, withNamespace } from "../answer.js";
-import { explainSnapshot } from "./explain-snapshot.js";
-import type { Facts } from "../facts.js";
+import { type Answer, nameOf, problemAnswer, withNamespace } from "../answer.ts";
+import { explainSnapshot } from "./explain-snapshot.ts";
+import type { Facts } from "../facts.ts";
 
 const FIELD = "spec.dataSource";
 

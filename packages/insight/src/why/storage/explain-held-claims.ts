@@ -2,8 +2,8 @@
 import { PERSISTENT_VOLUME_CLAIMS, PODS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, volumeClaimNames } from "@sagong/api/types";
-import { type Answer, nameOf, problemAnswer } from "../answer.js";
-import type { Facts } from "../facts.js";
+import { type Answer, nameOf, problemAnswer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
 
 /** ReadWriteOncePod keeps a pod from getting a node, and ReadWriteOnce from starting on another one. */
 export function explainHeldClaims(facts: Facts, pod: Stored<Pod>): Answer | undefined {

@@ -10,7 +10,7 @@ import {
   VOLUME_SNAPSHOTS as SNAPSHOTS,
 } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { explainFirstObject } from "../testing/why-of.js";
+import { explainFirstObject } from "../testing/why-of.ts";
 
 const DRIVER = "disks.example.com";
 

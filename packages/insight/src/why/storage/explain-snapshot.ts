@@ -20,10 +20,10 @@ import {
   problemAnswer,
   healthyAnswer,
   withNamespace,
-} from "../answer.js";
-import { explainFinalizers } from "../explain-deletion.js";
-import type { Facts } from "../facts.js";
-import { nameHints } from "../name-hints.js";
+} from "../answer.ts";
+import { explainFinalizers } from "../explain-deletion.ts";
+import type { Facts } from "../facts.ts";
+import { nameHints } from "../name-hints.ts";
 
 export function explainSnapshot(facts: Facts, snapshot: Stored<VolumeSnapshot>): Answer {
   const about = nameOf("volumesnapshot", snapshot);

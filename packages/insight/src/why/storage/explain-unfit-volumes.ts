@@ -3,7 +3,7 @@ import type { Stored } from "@sagong/api";
 import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import { matchesLabels, selectorText } from "@sagong/api/selectors";
 import { classNameOf, findVolume, isVolumeReservedFor } from "@sagong/api/types";
-import { type Answer, nameOf, problemAnswer } from "../answer.js";
+import { type Answer, nameOf, problemAnswer } from "../answer.ts";
 
 const MAX_VOLUMES = 3;
 

@@ -4,7 +4,7 @@
 import { type KubeObject, NODES, PODS, type Resource } from "@sagong/api";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { nodeOf, podOf } from "@sagong/scheduler/testing";
-import type { Answer } from "../answer.js";
+import type { Answer } from "../answer.ts";
 
 interface ObjectFields {
   readonly metadata?: object | undefined;

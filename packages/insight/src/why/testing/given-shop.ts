@@ -13,10 +13,10 @@ import {
   SECRETS,
   SERVICES,
 } from "@sagong/api";
-import type { CertificateDetails } from "../facts.js";
-import type { PastChange } from "../questions.js";
-import { NODE, object, READY } from "./given-objects.js";
-import { type GivenCluster, NOW } from "./why-of.js";
+import type { CertificateDetails } from "../facts.ts";
+import type { PastChange } from "../questions.ts";
+import { NODE, object, READY } from "./given-objects.ts";
+import { type GivenCluster, NOW } from "./why-of.ts";
 
 const DAY_MS = 86_400_000;
 const IPS: Readonly<Record<string, string>> = { web: "10.1.0.1", db: "10.1.0.2" };

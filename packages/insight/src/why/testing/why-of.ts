@@ -9,9 +9,9 @@ import {
   type Stored,
 } from "@sagong/api";
 import type { Event } from "@sagong/api/gen/core-v1";
-import type { Answer } from "../answer.js";
-import { explain } from "../explain.js";
-import { Facts, type FactsContext } from "../facts.js";
+import type { Answer } from "../answer.ts";
+import { explain } from "../explain.ts";
+import { Facts, type FactsContext } from "../facts.ts";
 import type {
   Listener,
   NodeHeadroom,
@@ -19,8 +19,8 @@ import type {
   PastEdit,
   Question,
   Reply,
-} from "../questions.js";
-import { ErrorTally } from "../logs/error-tally.js";
+} from "../questions.ts";
+import { ErrorTally } from "../logs/error-tally.ts";
 
 export interface GivenCluster {
   /** Objects with `apiVersion` and `kind`. The first one is explained. */

@@ -2,14 +2,14 @@
 import { type KubeObject, LIMIT_RANGES, REPLICA_SETS, RESOURCE_QUOTAS } from "@sagong/api";
 import type { ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { quoteIfNeeded } from "@sagong/base";
-import { referencesOf } from "../../references/references-of.js";
-import { explainSlowWebhooks, explainWebhookError } from "../access/explain-webhooks.js";
-import { type Answer, nameOf, problemAnswer, withNamespace } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { explainBrokenReferences } from "../broken-reference.js";
-import { isAdmissionReference } from "../pods/links/next-start.js";
-import type { PodsExplainer } from "../services/explain-endpoints.js";
-import { latestChange } from "../pods/recent-change.js";
+import { referencesOf } from "../../references/references-of.ts";
+import { explainSlowWebhooks, explainWebhookError } from "../access/explain-webhooks.ts";
+import { type Answer, nameOf, problemAnswer, withNamespace } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { explainBrokenReferences } from "../broken-reference.ts";
+import { isAdmissionReference } from "../pods/links/next-start.ts";
+import type { PodsExplainer } from "../services/explain-endpoints.ts";
+import { latestChange } from "../pods/recent-change.ts";
 
 /** Uses the last rejection. Typical causes are a quota, a policy, a webhook or a missing account. */
 export function explainRefusedPods(

@@ -1,6 +1,6 @@
 import type { Container, ContainerStatus } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { findFailure } from "./deleted-pod-failure.js";
+import { findFailure } from "./deleted-pod-failure.ts";
 
 const DELETED_MS = Date.parse("2026-01-01T01:00:00Z");
 const ago = (seconds: number): string => new Date(DELETED_MS - seconds * 1_000).toISOString();

@@ -1,6 +1,6 @@
 /** Decides whether a pod had failed when it was deleted. Pure. */
 import type { ContainerStatus, Pod, PodSpec } from "@sagong/api/gen/core-v1";
-import type { LogRun } from "../questions.js";
+import type { LogRun } from "../questions.ts";
 
 export interface PodFailure {
   readonly container: string;

@@ -1,7 +1,7 @@
 import { DEPLOYMENTS, HORIZONTAL_POD_AUTOSCALERS, type KubeObject } from "@sagong/api";
 import { describe, expect, it } from "vitest";
-import { CRASHING, NODE, READY, object, pod, sentencesOf } from "../testing/given-objects.js";
-import { explainFirstObject } from "../testing/why-of.js";
+import { CRASHING, NODE, READY, object, pod, sentencesOf } from "../testing/given-objects.ts";
+import { explainFirstObject } from "../testing/why-of.ts";
 
 it("explains what an autoscaler is missing", () => {
   const scaler = object(HORIZONTAL_POD_AUTOSCALERS, "web", {

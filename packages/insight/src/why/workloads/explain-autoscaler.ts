@@ -12,13 +12,13 @@ import type { HorizontalPodAutoscaler } from "@sagong/api/gen/autoscaling-v2";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { quoteIfNeeded } from "@sagong/base";
-import { type Answer, nameOf, problemAnswer, healthyAnswer, withNamespace } from "../answer.js";
-import { explainFinalizers } from "../explain-deletion.js";
-import type { Facts } from "../facts.js";
-import { explainPodProblems } from "./owned-pods.js";
-import { referencesOf } from "../../references/references-of.js";
-import { explainBrokenReferences } from "../broken-reference.js";
-import { transientFor } from "../unobserved-change.js";
+import { type Answer, nameOf, problemAnswer, healthyAnswer, withNamespace } from "../answer.ts";
+import { explainFinalizers } from "../explain-deletion.ts";
+import type { Facts } from "../facts.ts";
+import { explainPodProblems } from "./owned-pods.ts";
+import { referencesOf } from "../../references/references-of.ts";
+import { explainBrokenReferences } from "../broken-reference.ts";
+import { transientFor } from "../unobserved-change.ts";
 
 /** Messages that mean that the metrics API works but has no metrics for these pods. */
 const NO_METRICS = /no metrics returned from resource metrics API|did not receive metrics for/;

@@ -3,13 +3,13 @@ import { NODES, POD_DISRUPTION_BUDGETS, PODS, type Stored } from "@sagong/api";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import { matchesLabels, selectorText } from "@sagong/api/selectors";
 import { formatCount } from "@sagong/base";
-import { type Answer, nameOf, problemAnswer, healthyAnswer } from "../answer.js";
-import { explainFinalizers } from "../explain-deletion.js";
-import type { Facts } from "../facts.js";
-import { explainPodProblems } from "./owned-pods.js";
+import { type Answer, nameOf, problemAnswer, healthyAnswer } from "../answer.ts";
+import { explainFinalizers } from "../explain-deletion.ts";
+import type { Facts } from "../facts.ts";
+import { explainPodProblems } from "./owned-pods.ts";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { selectedWorkloads } from "../services/service-pods.js";
-import { remarkInSurvey } from "../remarks.js";
+import { selectedWorkloads } from "../services/service-pods.ts";
+import { remarkInSurvey } from "../remarks.ts";
 
 export function explainBudget(facts: Facts, budget: Stored<PodDisruptionBudget>): Answer {
   const about = nameOf("poddisruptionbudget", budget);

@@ -4,13 +4,13 @@ import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { formatCount } from "@sagong/base";
 import { nodeAffinity, taintToleration } from "@sagong/scheduler/plugins";
-import { type Answer, nameOf, problemAnswer } from "../answer.js";
-import { explainFinalizers } from "../explain-deletion.js";
-import type { Facts } from "../facts.js";
-import { clusterOf } from "../placement/build-cluster-view.js";
-import { checkPlacement } from "../placement/check-placement.js";
-import { explainBlockers, placementHelp } from "../placement/explain-placement.js";
-import { explainUnobservedGeneration } from "../unobserved-change.js";
+import { type Answer, nameOf, problemAnswer } from "../answer.ts";
+import { explainFinalizers } from "../explain-deletion.ts";
+import type { Facts } from "../facts.ts";
+import { clusterOf } from "../placement/build-cluster-view.ts";
+import { checkPlacement } from "../placement/check-placement.ts";
+import { explainBlockers, placementHelp } from "../placement/explain-placement.ts";
+import { explainUnobservedGeneration } from "../unobserved-change.ts";
 import {
   causesOrProgress,
   explainCreationFailure,
@@ -18,8 +18,8 @@ import {
   explainReadyWorkload,
   podsOf,
   explainPodProblems,
-} from "./owned-pods.js";
-import { asIntended, remarkInSurvey } from "../remarks.js";
+} from "./owned-pods.ts";
+import { asIntended, remarkInSurvey } from "../remarks.ts";
 
 export function explainDaemonSet(facts: Facts, set: Stored<DaemonSet>): Answer {
   const about = nameOf("daemonset", set);

@@ -11,19 +11,19 @@ import {
   nameOf,
   problemAnswer,
   healthyAnswer,
-} from "../answer.js";
-import { explainFinalizers } from "../explain-deletion.js";
-import type { Facts } from "../facts.js";
+} from "../answer.ts";
+import { explainFinalizers } from "../explain-deletion.ts";
+import type { Facts } from "../facts.ts";
 import {
   explainCreationFailure,
   filterOwnedBy,
   podsOf,
   explainPodProblems,
   withoutReplacedPods,
-} from "./owned-pods.js";
-import { referencesOf } from "../../references/references-of.js";
-import { explainBrokenReferences } from "../broken-reference.js";
-import { asIntended, remarkInSurvey } from "../remarks.js";
+} from "./owned-pods.ts";
+import { referencesOf } from "../../references/references-of.ts";
+import { explainBrokenReferences } from "../broken-reference.ts";
+import { asIntended, remarkInSurvey } from "../remarks.ts";
 
 export function explainJob(facts: Facts, job: Stored<Job>): Answer {
   const about = nameOf("job", job);

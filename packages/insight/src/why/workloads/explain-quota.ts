@@ -2,7 +2,7 @@
 import type { Stored } from "@sagong/api";
 import type { ResourceQuota } from "@sagong/api/gen/core-v1";
 import { parseQuantity } from "@sagong/api/meta";
-import { type Answer, formatList, healthyAnswer, nameOf, problemAnswer } from "../answer.js";
+import { type Answer, formatList, healthyAnswer, nameOf, problemAnswer } from "../answer.ts";
 
 export function explainQuota(quota: Stored<ResourceQuota>): Answer {
   const about = nameOf("resourcequota", quota);

@@ -11,13 +11,13 @@ import {
   nameOf,
   problemAnswer,
   healthyAnswer,
-} from "../answer.js";
-import { explainFinalizers } from "../explain-deletion.js";
-import type { Facts } from "../facts.js";
-import { explainGoverningService } from "./governing-service.js";
-import { explainUnobservedGeneration } from "../unobserved-change.js";
-import { ordinalOf } from "../pods/pod-template.js";
-import { rolloutChange } from "../pods/recent-change.js";
+} from "../answer.ts";
+import { explainFinalizers } from "../explain-deletion.ts";
+import type { Facts } from "../facts.ts";
+import { explainGoverningService } from "./governing-service.ts";
+import { explainUnobservedGeneration } from "../unobserved-change.ts";
+import { ordinalOf } from "../pods/pod-template.ts";
+import { rolloutChange } from "../pods/recent-change.ts";
 import {
   causesOrProgress,
   explainCreationFailure,
@@ -26,8 +26,8 @@ import {
   podsOf,
   explainPodProblems,
   withoutReplacedPods,
-} from "./owned-pods.js";
-import { asIntended } from "../remarks.js";
+} from "./owned-pods.ts";
+import { asIntended } from "../remarks.ts";
 
 export function explainDeployment(facts: Facts, deployment: Stored<Deployment>): Answer {
   const about = nameOf("deployment", deployment);

@@ -2,8 +2,8 @@
 import { PODS, REPLICA_SETS, type Resource, type Stored } from "@sagong/api";
 import type { DaemonSet, Deployment } from "@sagong/api/gen/apps-v1";
 import { formatCount } from "@sagong/base";
-import { type Answer, healthyAnswer, nameOf } from "../answer.js";
-import type { Facts } from "../facts.js";
+import { type Answer, healthyAnswer, nameOf } from "../answer.ts";
+import type { Facts } from "../facts.ts";
 
 const REPLICATED = ["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet"];
 

@@ -2,10 +2,10 @@
 import { SERVICES, type Stored } from "@sagong/api";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import { matchesLabels } from "@sagong/api/selectors";
-import { type Answer, nameOf, problemAnswer } from "../answer.js";
-import type { Facts } from "../facts.js";
-import { explainAbsence } from "../broken-reference.js";
-import { remarkInSurvey } from "../remarks.js";
+import { type Answer, nameOf, problemAnswer } from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { explainAbsence } from "../broken-reference.ts";
+import { remarkInSurvey } from "../remarks.ts";
 
 /**
  * A single pod has no peers that need its name, so a fault is then only a remark. A survey also

@@ -4,9 +4,9 @@
 import { DEPLOYMENTS, type KubeObject } from "@sagong/api";
 import type { Event } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import type { Answer } from "../answer.js";
-import type { PastChange } from "../questions.js";
-import { explainFirstObject } from "../testing/why-of.js";
+import type { Answer } from "../answer.ts";
+import type { PastChange } from "../questions.ts";
+import { explainFirstObject } from "../testing/why-of.ts";
 
 const WEB = {
   apiVersion: "apps/v1",

@@ -3,8 +3,8 @@ import { DEPLOYMENTS, type KubeObject, PODS, STATEFUL_SETS } from "@sagong/api";
 import type { Event, Pod } from "@sagong/api/gen/core-v1";
 import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
-import { type Answer, firstCause } from "../answer.js";
-import { explainFirstObject } from "../testing/why-of.js";
+import { type Answer, firstCause } from "../answer.ts";
+import { explainFirstObject } from "../testing/why-of.ts";
 
 const ownerMetadata = (kind: string, name: string) => ({
   ownerReferences: [{ apiVersion: "apps/v1", kind, name, uid: `uid-of-${name}`, controller: true }],

@@ -12,15 +12,15 @@ import {
   problemAnswer,
   VERDICTS,
   withCauses,
-} from "../answer.js";
-import type { Facts } from "../facts.js";
-import { controlledBy } from "../object-index.js";
-import { explainPod } from "../pods/explain-pod.js";
-import { explainNextStart } from "../pods/links/next-start.js";
-import { explainStaleAddresses } from "../pods/links/stale-addresses.js";
-import { mergeSimilarAnswers, withAlike } from "../similar-answers.js";
-import { explainRefusedPods } from "./creation-failure.js";
-import { findDoubts } from "../remarks.js";
+} from "../answer.ts";
+import type { Facts } from "../facts.ts";
+import { controlledBy } from "../object-index.ts";
+import { explainPod } from "../pods/explain-pod.ts";
+import { explainNextStart } from "../pods/links/next-start.ts";
+import { explainStaleAddresses } from "../pods/links/stale-addresses.ts";
+import { mergeSimilarAnswers, withAlike } from "../similar-answers.ts";
+import { explainRefusedPods } from "./creation-failure.ts";
+import { findDoubts } from "../remarks.ts";
 
 /**
  * Maximum number of pods whose logs and events are read. The pods of one owner usually have the

@@ -1,9 +1,9 @@
 import { totalByteLength, concatBytes, crc32c, decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { fnv1a } from "./meta-page.js";
-import { PAGE_BRANCH, PAGE_BYTES, PAGE_LEAF, viewOf, writePageHead } from "./page-format.js";
-import { BoltDatabase, type FileBytes, type FoundPair } from "./read-database.js";
-import { type BucketSource, type Pair, planDatabase, writeDatabase } from "./write-database.js";
+import { fnv1a } from "./meta-page.ts";
+import { PAGE_BRANCH, PAGE_BYTES, PAGE_LEAF, viewOf, writePageHead } from "./page-format.ts";
+import { BoltDatabase, type FileBytes, type FoundPair } from "./read-database.ts";
+import { type BucketSource, type Pair, planDatabase, writeDatabase } from "./write-database.ts";
 
 describe("writeDatabase()", () => {
   it("writes a readable file with thousands of pairs and with values that span many pages", async () => {

@@ -13,7 +13,7 @@ import {
   setUint64,
   viewOf,
   writePageHead,
-} from "./page-format.js";
+} from "./page-format.ts";
 
 export interface Meta {
   readonly pageBytes: number;

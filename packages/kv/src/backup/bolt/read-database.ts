@@ -5,8 +5,8 @@
  * checksums only for the meta pages, so the caller must check the content of the values.
  */
 import { compareBytes, decodeUtf8 } from "@sagong/base";
-import { DamagedFileError } from "./damaged-file-error.js";
-import { type Meta, META_BYTES, readMeta } from "./meta-page.js";
+import { DamagedFileError } from "./damaged-file-error.ts";
+import { type Meta, META_BYTES, readMeta } from "./meta-page.ts";
 import {
   BUCKET_BYTES,
   ELEMENT_BUCKET,
@@ -18,7 +18,7 @@ import {
   type PageHead,
   readPageHead,
   viewOf,
-} from "./page-format.js";
+} from "./page-format.ts";
 
 /** A file that can be read at any position. */
 export interface FileBytes {

@@ -14,7 +14,7 @@ import {
   setUint64,
   viewOf,
   writePageHead,
-} from "./page-format.js";
+} from "./page-format.ts";
 
 /**
  * Minimum number of elements on a branch page, as in bbolt. A page with long keys becomes longer

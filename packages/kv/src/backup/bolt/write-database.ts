@@ -5,7 +5,7 @@
  * once for their bytes. Memory holds one page for each level and one batch of pairs.
  */
 import { assert, encodeUtf8 } from "@sagong/base";
-import { metaPage } from "./meta-page.js";
+import { metaPage } from "./meta-page.ts";
 import {
   bucketValue,
   ELEMENT_BUCKET,
@@ -14,8 +14,8 @@ import {
   PAGE_FREELIST,
   viewOf,
   writePageHead,
-} from "./page-format.js";
-import { TreeWriter } from "./tree-writer.js";
+} from "./page-format.ts";
+import { TreeWriter } from "./tree-writer.ts";
 
 export type Pair = readonly [key: Uint8Array, value: Uint8Array];
 

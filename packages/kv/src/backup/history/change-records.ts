@@ -11,9 +11,9 @@
  */
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { concatBytes, crc32c, encodeUtf8 } from "@sagong/base";
-import { BackupRecord } from "../../gen/store.js";
-import { DamagedFileError } from "../bolt/damaged-file-error.js";
-import { viewOf } from "../bolt/page-format.js";
+import { BackupRecord } from "../../gen/store.ts";
+import { DamagedFileError } from "../bolt/damaged-file-error.ts";
+import { viewOf } from "../bolt/page-format.ts";
 
 const MAGIC = encodeUtf8("sagongch");
 const VERSION = 1;

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { encodeUtf8 } from "@sagong/base";
 import { expect, it } from "vitest";
-import { Event, KeyValue } from "../../gen/kv.js";
-import { BackupRecord } from "../../gen/store.js";
-import { ChangeWriter } from "./change-writer.js";
+import { Event, KeyValue } from "../../gen/kv.ts";
+import { BackupRecord } from "../../gen/store.ts";
+import { ChangeWriter } from "./change-writer.ts";
 
 const put = (modRevision: number, value: string): Event =>
   Event.create({

@@ -5,10 +5,10 @@
 import { type FileHandle, open, rm, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { syncFile, syncFolder, writeAll } from "@sagong/base/real";
-import { Event } from "../../gen/kv.js";
-import { BackupRecord } from "../../gen/store.js";
-import { changesName, listBackup } from "./backup-folder.js";
-import { encodeRecord, FILE_HEAD_BYTES, fileHead, readRecords } from "./change-records.js";
+import { Event } from "../../gen/kv.ts";
+import { BackupRecord } from "../../gen/store.ts";
+import { changesName, listBackup } from "./backup-folder.ts";
+import { encodeRecord, FILE_HEAD_BYTES, fileHead, readRecords } from "./change-records.ts";
 
 /** A new file is started at this size, because pruning can only remove whole files. */
 const FILE_BYTES = 64 * 1024 * 1024;

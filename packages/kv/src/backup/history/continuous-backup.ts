@@ -15,14 +15,14 @@
 import { type Clock, errorText, sleep } from "@sagong/base";
 import { makeFolders } from "@sagong/base/real";
 import { RpcError, StatusCode } from "@sagong/rpc";
-import { CompactedError, type EtcdClient, type WatchBatch } from "../../client/etcd-client.js";
-import type { Event } from "../../gen/kv.js";
-import type { ResponseHeader } from "../../gen/rpc.js";
-import { BackupRecord, LeaseRecord } from "../../gen/store.js";
-import { listBackup, pruneBackup } from "./backup-folder.js";
-import { lockBackup } from "./backup-lock.js";
-import { ChangeWriter } from "./change-writer.js";
-import { SnapshotSeries } from "./snapshot-series.js";
+import { CompactedError, type EtcdClient, type WatchBatch } from "../../client/etcd-client.ts";
+import type { Event } from "../../gen/kv.ts";
+import type { ResponseHeader } from "../../gen/rpc.ts";
+import { BackupRecord, LeaseRecord } from "../../gen/store.ts";
+import { listBackup, pruneBackup } from "./backup-folder.ts";
+import { lockBackup } from "./backup-lock.ts";
+import { ChangeWriter } from "./change-writer.ts";
+import { SnapshotSeries } from "./snapshot-series.ts";
 
 export interface BackupOptions {
   readonly dir: string;

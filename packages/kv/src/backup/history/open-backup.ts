@@ -1,13 +1,13 @@
 /** Opens a backup's folder to restore from it or to list its content. */
 import { errorText, hasCode } from "@sagong/base";
-import type { BackupRecord } from "../../gen/store.js";
-import { DamagedFileError } from "../bolt/damaged-file-error.js";
-import { SnapshotContents, type StoreContents } from "../snapshot-contents.js";
-import { SnapshotFile } from "../snapshot-file.js";
-import { type BackupFiles, changeFilesAfter, listBackup } from "./backup-folder.js";
-import { readRecords } from "./change-records.js";
-import { StateAtRevision } from "./state-at-revision.js";
-import { findRestorable, type RestorableRange } from "./restorable.js";
+import type { BackupRecord } from "../../gen/store.ts";
+import { DamagedFileError } from "../bolt/damaged-file-error.ts";
+import { SnapshotContents, type StoreContents } from "../snapshot-contents.ts";
+import { SnapshotFile } from "../snapshot-file.ts";
+import { type BackupFiles, changeFilesAfter, listBackup } from "./backup-folder.ts";
+import { readRecords } from "./change-records.ts";
+import { StateAtRevision } from "./state-at-revision.ts";
+import { findRestorable, type RestorableRange } from "./restorable.ts";
 
 /** Selects the state to restore: by time or by revision. Default: the latest state. */
 export interface Wanted {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { BackupRecord } from "../../gen/store.js";
-import { findRestorable } from "./restorable.js";
+import { BackupRecord } from "../../gen/store.ts";
+import { findRestorable } from "./restorable.ts";
 
 const FILES = {
   snapshots: [{ path: "a.db", revision: 5, timeMs: 1_000 }],

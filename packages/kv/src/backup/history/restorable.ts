@@ -4,8 +4,8 @@
  * reach the store, the exact time of a change is unknown. States from those periods can only be
  * selected by revision.
  */
-import type { BackupRecord } from "../../gen/store.js";
-import type { BackupFiles, BackupSnapshot } from "./backup-folder.js";
+import type { BackupRecord } from "../../gen/store.ts";
+import type { BackupFiles, BackupSnapshot } from "./backup-folder.ts";
 
 export interface Period {
   readonly fromMs: number;

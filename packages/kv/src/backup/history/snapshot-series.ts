@@ -7,13 +7,13 @@ import { join } from "node:path";
 import { errorText } from "@sagong/base";
 import { renamePath, syncFolder } from "@sagong/base/real";
 import { RpcError } from "@sagong/rpc";
-import { saveSnapshot } from "../../disk/save-snapshot.js";
-import { AuthService, AuthStatusRequest } from "../../gen/rpc.js";
-import { SnapshotContents } from "../snapshot-contents.js";
-import { SnapshotFile } from "../snapshot-file.js";
-import { type BackupFiles, snapshotName } from "./backup-folder.js";
-import type { BackupOptions } from "./continuous-backup.js";
-import { hasAllChangesUpTo } from "./open-backup.js";
+import { saveSnapshot } from "../../disk/save-snapshot.ts";
+import { AuthService, AuthStatusRequest } from "../../gen/rpc.ts";
+import { SnapshotContents } from "../snapshot-contents.ts";
+import { SnapshotFile } from "../snapshot-file.ts";
+import { type BackupFiles, snapshotName } from "./backup-folder.ts";
+import type { BackupOptions } from "./continuous-backup.ts";
+import { hasAllChangesUpTo } from "./open-backup.ts";
 
 const NEW_NAME = "snapshot.new";
 /** Interval for checking whether a snapshot is due. Also the retry delay. */

@@ -2,11 +2,11 @@
  * The content of the store at a given revision, from a snapshot and the changes after it. Users and
  * roles are those of the snapshot, because a watch does not report them.
  */
-import { EventType } from "../../gen/kv.js";
-import { type AuthState, type BackupRecord, LeaseRecord } from "../../gen/store.js";
-import type { Role, User } from "../../gen/auth.js";
-import { toBinaryString } from "../../mvcc/binary-string.js";
-import type { FoundVersion, StoreContents } from "../snapshot-contents.js";
+import { EventType } from "../../gen/kv.ts";
+import { type AuthState, type BackupRecord, LeaseRecord } from "../../gen/store.ts";
+import type { Role, User } from "../../gen/auth.ts";
+import { toBinaryString } from "../../mvcc/binary-string.ts";
+import type { FoundVersion, StoreContents } from "../snapshot-contents.ts";
 
 /** TTL in seconds for a lease that ended before its TTL could be read. */
 const UNKNOWN_LEASE_TTL = 60;

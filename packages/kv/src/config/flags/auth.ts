@@ -1,8 +1,8 @@
 /** Flags for users: the type of login tokens, and the cost of password hashes. */
-import { type AuthTokenConfig, parseAuthToken } from "../auth-token.js";
-import { checkRanges, type FlagGroup } from "../flag-group.js";
-import { NATURAL } from "../flag-kinds.js";
-import { STORE_DEFAULTS } from "../store-defaults.js";
+import { type AuthTokenConfig, parseAuthToken } from "../auth-token.ts";
+import { checkRanges, type FlagGroup } from "../flag-group.ts";
+import { NATURAL } from "../flag-kinds.ts";
+import { STORE_DEFAULTS } from "../store-defaults.ts";
 
 export interface AuthFlags {
   readonly "auth-token": AuthTokenConfig;

@@ -1,10 +1,10 @@
 /** Flags that define the other members of the cluster, and the URLs at which they reach this member. */
-import { ConfigError, type FlagGroup } from "../flag-group.js";
-import { NATURAL, oneOf, OPTIONAL_TEXT, SWITCH, TEXT, URLS } from "../flag-kinds.js";
-import { STORE_DEFAULTS } from "../store-defaults.js";
-import { parseStoreUrls, type StoreUrl } from "../store-url.js";
-import type { DiscoveryConfig, DiscoveryFlags } from "./discovery.js";
-import type { MemberConfig, MemberFlags } from "./member.js";
+import { ConfigError, type FlagGroup } from "../flag-group.ts";
+import { NATURAL, oneOf, OPTIONAL_TEXT, SWITCH, TEXT, URLS } from "../flag-kinds.ts";
+import { STORE_DEFAULTS } from "../store-defaults.ts";
+import { parseStoreUrls, type StoreUrl } from "../store-url.ts";
+import type { DiscoveryConfig, DiscoveryFlags } from "./discovery.ts";
+import type { MemberConfig, MemberFlags } from "./member.ts";
 
 const CLUSTER_STATES = ["new", "existing"] as const;
 

@@ -1,7 +1,7 @@
 /** Flags of etcd's v3 discovery: the initial members meet in another etcd or store. */
-import { ConfigError, type FlagGroup } from "../flag-group.js";
-import { DURATION, NAMES, OPTIONAL_TEXT, SWITCH } from "../flag-kinds.js";
-import { parseStoreUrls } from "../store-url.js";
+import { ConfigError, type FlagGroup } from "../flag-group.ts";
+import { DURATION, NAMES, OPTIONAL_TEXT, SWITCH } from "../flag-kinds.ts";
+import { parseStoreUrls } from "../store-url.ts";
 
 export interface DiscoveryFlags {
   readonly "discovery-endpoints": readonly string[];

@@ -1,11 +1,11 @@
 /** Flags that may change from one release to the next. */
 import { DEFAULT_TRANSPORT, type Transport, TRANSPORTS } from "@sagong/rpc";
-import { type FeatureGateFlags, GATES } from "../feature-gates.js";
-import type { FlagGroup } from "../flag-group.js";
-import { oneOf, OPTIONAL_TEXT } from "../flag-kinds.js";
-import { isHttps } from "../store-url.js";
-import type { MemberConfig } from "./member.js";
-import type { SecurityConfig } from "./security.js";
+import { type FeatureGateFlags, GATES } from "../feature-gates.ts";
+import type { FlagGroup } from "../flag-group.ts";
+import { oneOf, OPTIONAL_TEXT } from "../flag-kinds.ts";
+import { isHttps } from "../store-url.ts";
+import type { MemberConfig } from "./member.ts";
+import type { SecurityConfig } from "./security.ts";
 
 export interface ExperimentalFlags extends FeatureGateFlags {
   readonly "experimental-transport": Transport;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { loadStoreConfig } from "../load-store-config.js";
+import { loadStoreConfig } from "../load-store-config.ts";
 
 const PLAIN = "--follow=http://127.0.0.1:2379";
 

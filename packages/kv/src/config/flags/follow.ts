@@ -1,7 +1,7 @@
 /** Flags of a store that copies a running etcd. etcd has no such flags. */
-import { ConfigError, type FlagGroup } from "../flag-group.js";
-import { DURATION, OPTIONAL_TEXT, SWITCH, URLS } from "../flag-kinds.js";
-import { isHttps, type StoreUrl } from "../store-url.js";
+import { ConfigError, type FlagGroup } from "../flag-group.ts";
+import { DURATION, OPTIONAL_TEXT, SWITCH, URLS } from "../flag-kinds.ts";
+import { isHttps, type StoreUrl } from "../store-url.ts";
 
 export interface FollowFlags {
   readonly follow: readonly StoreUrl[];

@@ -1,6 +1,6 @@
 /** Flags for the diagnostics of a member: its log, its metrics and its profiles. */
 import { LOG_LEVELS, type LogLevel } from "@sagong/base";
-import { ConfigError, type FlagGroup } from "../flag-group.js";
+import { ConfigError, type FlagGroup } from "../flag-group.ts";
 import {
   EXACT_DURATION,
   type FlagKind,
@@ -9,8 +9,8 @@ import {
   oneOf,
   SWITCH,
   TEXT,
-} from "../flag-kinds.js";
-import { DEFAULT_ROTATION, type LogRotation, parseRotation } from "../log-rotation.js";
+} from "../flag-kinds.ts";
+import { DEFAULT_ROTATION, type LogRotation, parseRotation } from "../log-rotation.ts";
 
 export interface LoggingFlags {
   readonly "log-level": LogLevel;

@@ -1,9 +1,9 @@
 /** Flags that limit the size of the store and check its data. */
-import type { FeatureGateFlags, FeatureGates } from "../feature-gates.js";
-import { ConfigError, type FlagGroup } from "../flag-group.js";
-import { DURATION, INTEGER, SWITCH, TEXT } from "../flag-kinds.js";
-import { type AutoCompaction, parseAutoCompaction } from "../parse-auto-compaction.js";
-import { STORE_DEFAULTS } from "../store-defaults.js";
+import type { FeatureGateFlags, FeatureGates } from "../feature-gates.ts";
+import { ConfigError, type FlagGroup } from "../flag-group.ts";
+import { DURATION, INTEGER, SWITCH, TEXT } from "../flag-kinds.ts";
+import { type AutoCompaction, parseAutoCompaction } from "../parse-auto-compaction.ts";
+import { STORE_DEFAULTS } from "../store-defaults.ts";
 
 export interface MaintenanceFlags {
   readonly "quota-backend-bytes": number;

@@ -1,6 +1,6 @@
 /** Flags of a single member: its name, its folder, its listeners, its timing and its limits. */
 import type { ServerKeepalive } from "@sagong/rpc";
-import { checkRanges, type FlagGroup } from "../flag-group.js";
+import { checkRanges, type FlagGroup } from "../flag-group.ts";
 import {
   BIND_URLS,
   DURATION,
@@ -10,9 +10,9 @@ import {
   OPTIONAL_TEXT,
   SWITCH,
   TEXT,
-} from "../flag-kinds.js";
-import { STORE_DEFAULTS } from "../store-defaults.js";
-import type { StoreUrl } from "../store-url.js";
+} from "../flag-kinds.ts";
+import { STORE_DEFAULTS } from "../store-defaults.ts";
+import type { StoreUrl } from "../store-url.ts";
 
 export interface MemberFlags {
   readonly "config-file": string | undefined;

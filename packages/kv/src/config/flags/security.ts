@@ -1,18 +1,18 @@
 /** Flags for TLS with clients and peers, and for access over plain HTTP. */
 import { errorText } from "@sagong/base";
 import type { TlsProtocol } from "@sagong/rpc";
-import { ConfigError, type FlagGroup } from "../flag-group.js";
-import { INTEGER, NAMES, OPTIONAL_TEXT, SWITCH, TEXT } from "../flag-kinds.js";
-import { tlsProtocol } from "../go-tls-names.js";
-import { isHttps, type StoreUrl } from "../store-url.js";
-import { MEMBER, type MemberConfig, type MemberFlags } from "./member.js";
+import { ConfigError, type FlagGroup } from "../flag-group.ts";
+import { INTEGER, NAMES, OPTIONAL_TEXT, SWITCH, TEXT } from "../flag-kinds.ts";
+import { tlsProtocol } from "../go-tls-names.ts";
+import { isHttps, type StoreUrl } from "../store-url.ts";
+import { MEMBER, type MemberConfig, type MemberFlags } from "./member.ts";
 import {
   restrictionOf,
   type TlsFiles,
   tlsFilesOf,
   type TlsFlags,
   type TlsSide,
-} from "./tls-files.js";
+} from "./tls-files.ts";
 
 export interface SecurityFlags extends TlsFlags {
   readonly "tls-min-version": string;

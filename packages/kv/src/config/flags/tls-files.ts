@@ -1,6 +1,6 @@
 /** The TLS flags for either clients or peers. The two sets of flags differ only in their prefix. */
 import { join } from "node:path";
-import { ConfigError } from "../flag-group.js";
+import { ConfigError } from "../flag-group.ts";
 
 type Prefix = "" | "peer-";
 export type TlsSide = "client" | "peer";

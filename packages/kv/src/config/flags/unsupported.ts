@@ -2,7 +2,7 @@
  * Flags for features of etcd that Sagong does not have (the v2 API with its discovery service and its
  * proxy), and flags that etcd itself accepts but ignores.
  */
-import type { FlagGroup, UnusedFlag } from "../flag-group.js";
+import type { FlagGroup, UnusedFlag } from "../flag-group.ts";
 import {
   DURATION,
   type FlagKind,
@@ -11,7 +11,7 @@ import {
   oneOf,
   SWITCH,
   TEXT,
-} from "../flag-kinds.js";
+} from "../flag-kinds.ts";
 
 const NO_DISCOVERY =
   "the v2 discovery service is not supported; use --initial-cluster, --discovery-endpoints or --discovery-srv";

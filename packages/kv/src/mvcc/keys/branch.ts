@@ -1,7 +1,7 @@
 /** A decoded page of a run that points to other pages. */
-import { IndexBranch, IndexChildren, type IndexPagePointer } from "../../gen/store.js";
-import { commonLength, toBinaryString } from "../binary-string.js";
-import { compareRevisions, type Revision } from "../revision.js";
+import { IndexBranch, IndexChildren, type IndexPagePointer } from "../../gen/store.ts";
+import { commonLength, toBinaryString } from "../binary-string.ts";
+import { compareRevisions, type Revision } from "../revision.ts";
 
 /** A pointer holds its page while the page is cached, so that a lookup needs no search in the cache. */
 export interface PagePointer extends Omit<IndexPagePointer, "key"> {

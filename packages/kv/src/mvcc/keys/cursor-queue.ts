@@ -1,4 +1,4 @@
-import { type EntryCursor, type IndexEntry, isEntryBefore } from "./index-entry.js";
+import { type EntryCursor, type IndexEntry, isEntryBefore } from "./index-entry.ts";
 
 /** Orders several cursors by their entries, so that their sources can be read as one. */
 export class CursorQueue {

@@ -1,5 +1,5 @@
 /** The entries of the key index. They are sorted by key, and then by revision. */
-import { compareRevisions, type Revision } from "../revision.js";
+import { compareRevisions, type Revision } from "../revision.ts";
 
 /** One change of a key. It holds everything about the version except its value. */
 export interface IndexEntry extends EntryFields {

@@ -1,4 +1,4 @@
-import { writeBinaryString } from "../binary-string.js";
+import { writeBinaryString } from "../binary-string.ts";
 
 /** The current key of a sorted series, as bytes. A step to the next key copies only the part that differs. */
 export class KeyBytes {

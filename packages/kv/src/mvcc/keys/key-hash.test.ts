@@ -1,7 +1,7 @@
 import { crc32c } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { buildFilter, mayContain } from "./key-filter.js";
-import { hashOfText } from "./key-hash.js";
+import { buildFilter, mayContain } from "./key-filter.ts";
+import { hashOfText } from "./key-hash.ts";
 
 // The filters are stored. If one of these values changes, existing keys are no longer found.
 describe("the stored format of the filters", () => {

@@ -1,5 +1,5 @@
 /** Hashes keys for the filters of the index. The filters are stored, so the hash must never change. */
-import { KeyBytes } from "./key-bytes.js";
+import { KeyBytes } from "./key-bytes.ts";
 
 const PRIME = 0x01000193; // The prime of FNV.
 const SCRATCH = new KeyBytes();

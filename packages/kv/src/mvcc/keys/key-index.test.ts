@@ -1,14 +1,14 @@
 import { type Random, randomBelow, seededRandom } from "@sagong/base";
 import { describe, expect, it, vi } from "vitest";
-import { MemoryIndexFiles } from "../../backend/memory-index-files.js";
-import { IndexRecord } from "../../gen/store.js";
-import { randomLimits, TINY_LIMITS } from "../../testing/tiny-limits.js";
-import { contains, type KeyRange } from "../key-range.js";
-import { AFTER_ALL, compareRevisions, endOf, type Revision } from "../revision.js";
-import type { StoreLimits } from "../store-limits.js";
-import type { IndexEntry } from "./index-entry.js";
-import { hashOfText } from "./key-hash.js";
-import { KeyIndex } from "./key-index.js";
+import { MemoryIndexFiles } from "../../backend/memory-index-files.ts";
+import { IndexRecord } from "../../gen/store.ts";
+import { randomLimits, TINY_LIMITS } from "../../testing/tiny-limits.ts";
+import { contains, type KeyRange } from "../key-range.ts";
+import { AFTER_ALL, compareRevisions, endOf, type Revision } from "../revision.ts";
+import type { StoreLimits } from "../store-limits.ts";
+import type { IndexEntry } from "./index-entry.ts";
+import { hashOfText } from "./key-hash.ts";
+import { KeyIndex } from "./key-index.ts";
 
 const EVERYTHING: KeyRange = { start: "", end: undefined };
 const LEASES = [0n, 0n, 0n, 7n, -1n, -(2n ** 63n), 2n ** 63n - 1n];

@@ -8,15 +8,15 @@
  *    source that knows a key has its latest change.
  * I2 a lookup is right for every revision from the cleaned one on. Merges drop older entries.
  */
-import type { IndexFiles } from "../backend.js";
-import { isSingleKey, type KeyRange } from "../key-range.js";
-import { AFTER_ALL, BEFORE_ALL, compareRevisions, endOf, type Revision } from "../revision.js";
-import type { StoreLimits } from "../store-limits.js";
-import { CursorQueue } from "./cursor-queue.js";
-import type { EntryCursor, EntrySource, IndexEntry, KeyTotals } from "./index-entry.js";
-import { hashOfText } from "./key-hash.js";
-import { RecentKeys } from "./recent-keys.js";
-import { RunSet } from "./run-set.js";
+import type { IndexFiles } from "../backend.ts";
+import { isSingleKey, type KeyRange } from "../key-range.ts";
+import { AFTER_ALL, BEFORE_ALL, compareRevisions, endOf, type Revision } from "../revision.ts";
+import type { StoreLimits } from "../store-limits.ts";
+import { CursorQueue } from "./cursor-queue.ts";
+import type { EntryCursor, EntrySource, IndexEntry, KeyTotals } from "./index-entry.ts";
+import { hashOfText } from "./key-hash.ts";
+import { RecentKeys } from "./recent-keys.ts";
+import { RunSet } from "./run-set.ts";
 
 /** Gets a key and its last change, which is undefined if the key came later. Returns true to stop. */
 export type KeyVisitor = (key: string, entry: IndexEntry | undefined) => boolean | void;

@@ -2,12 +2,12 @@
  * Searches and decodes a leaf (leaf-format.ts). The leaf's checksum has been verified, so all
  * offsets in it are in range.
  */
-import { toBinaryString } from "../binary-string.js";
-import type { Revision } from "../revision.js";
-import { readU32 } from "../version-block.js";
-import type { EntryFields, IndexEntry, KeyTotals } from "./index-entry.js";
-import { KeyBytes } from "./key-bytes.js";
-import { EXISTED_BEFORE, HAS_LEASE, HAS_SUB, IS_CREATION, IS_DELETION } from "./leaf-format.js";
+import { toBinaryString } from "../binary-string.ts";
+import type { Revision } from "../revision.ts";
+import { readU32 } from "../version-block.ts";
+import type { EntryFields, IndexEntry, KeyTotals } from "./index-entry.ts";
+import { KeyBytes } from "./key-bytes.ts";
+import { EXISTED_BEFORE, HAS_LEASE, HAS_SUB, IS_CREATION, IS_DELETION } from "./leaf-format.ts";
 
 export class LeafReader {
   #bytes: Uint8Array = new Uint8Array(0);

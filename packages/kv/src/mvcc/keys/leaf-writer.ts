@@ -1,8 +1,8 @@
 /** Collects sorted entries in a leaf (leaf-format.ts). */
-import { setU32 } from "../version-block.js";
-import { writeVarint } from "../version-bytes.js";
-import type { EntryFields } from "./index-entry.js";
-import type { KeyBytes } from "./key-bytes.js";
+import { setU32 } from "../version-block.ts";
+import { writeVarint } from "../version-bytes.ts";
+import type { EntryFields } from "./index-entry.ts";
+import type { KeyBytes } from "./key-bytes.ts";
 import {
   ENTRIES_PER_ANCHOR,
   ENTRY_OVERHEAD_BYTES,
@@ -11,7 +11,7 @@ import {
   HAS_SUB,
   IS_CREATION,
   IS_DELETION,
-} from "./leaf-format.js";
+} from "./leaf-format.ts";
 
 export class LeafWriter {
   #bytes = new Uint8Array(0);

@@ -1,12 +1,12 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { IndexRecord, LeaseRevocation } from "../../gen/store.js";
-import { keysOfLease } from "../../testing/keys-of-lease.js";
-import { StateFixture } from "../../testing/state-fixture.js";
-import { INDEX_RECORD_KEY } from "../backend.js";
-import { decodeWithChecksum, sealValue } from "../checksummed-value.js";
-import { KeySpans } from "../../auth/key-rights.js";
-import { keyRange } from "../key-range.js";
+import { IndexRecord, LeaseRevocation } from "../../gen/store.ts";
+import { keysOfLease } from "../../testing/keys-of-lease.ts";
+import { StateFixture } from "../../testing/state-fixture.ts";
+import { INDEX_RECORD_KEY } from "../backend.ts";
+import { decodeWithChecksum, sealValue } from "../checksummed-value.ts";
+import { KeySpans } from "../../auth/key-rights.ts";
+import { keyRange } from "../key-range.ts";
 
 const IDS = [1n, 2n, 256n, -1n];
 const KEYS = ["\0", "a", "a\0", "b", "c", "\x7f"];

@@ -2,10 +2,10 @@
  * The keys of each lease, on disk. This is a second key index, whose keys are a lease's id followed
  * by a key. It gets an entry only when a key joins or leaves a lease.
  */
-import { toBinaryString } from "../binary-string.js";
-import type { KeyRange } from "../key-range.js";
-import type { IndexEntry, KeyTotals } from "./index-entry.js";
-import type { KeyIndex } from "./key-index.js";
+import { toBinaryString } from "../binary-string.ts";
+import type { KeyRange } from "../key-range.ts";
+import type { IndexEntry, KeyTotals } from "./index-entry.ts";
+import type { KeyIndex } from "./key-index.ts";
 
 const ALL_KEYS: KeyRange = { start: "", end: undefined };
 const ID = new DataView(new ArrayBuffer(8));

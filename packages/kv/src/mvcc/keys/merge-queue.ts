@@ -2,7 +2,7 @@
  * Orders the inputs of a merge by their current keys. Each input knows how many bytes its key shares
  * with the key before it. These numbers decide most comparisons, so long prefixes are seldom read.
  */
-import type { LeafReader } from "./leaf-reader.js";
+import type { LeafReader } from "./leaf-reader.ts";
 
 export interface MergeInput {
   readonly reader: Pick<LeafReader, "keyBytes">;

@@ -2,15 +2,15 @@
  * The changes that are not in a run yet. A map finds single keys. The keys are sorted only when a
  * range or a new run needs their order.
  */
-import { compareRevisions, type Revision } from "../revision.js";
+import { compareRevisions, type Revision } from "../revision.ts";
 import {
   type EntryCursor,
   type EntrySource,
   type IndexEntry,
   keyCountChange,
   type KeyTotals,
-} from "./index-entry.js";
-import { hashOfText } from "./key-hash.js";
+} from "./index-entry.ts";
+import { hashOfText } from "./key-hash.ts";
 
 /** The entries of one key, from the oldest. It is never empty. */
 type History = IndexEntry[];

@@ -2,14 +2,14 @@
  * Merges adjacent runs into one, in steps. The merge drops the entries that a finished compaction
  * has superseded.
  */
-import type { IndexRun } from "../../gen/store.js";
-import { BYTES_PER_KEY, type Steps } from "../steps.js";
-import type { StoreLimits } from "../store-limits.js";
-import type { EntryFields } from "./index-entry.js";
-import { LeafReader } from "./leaf-reader.js";
-import { type MergeInput, reorderInputs } from "./merge-queue.js";
-import { type RunSpan, RunScan } from "./run-scan.js";
-import { RunWriter } from "./run-writer.js";
+import type { IndexRun } from "../../gen/store.ts";
+import { BYTES_PER_KEY, type Steps } from "../steps.ts";
+import type { StoreLimits } from "../store-limits.ts";
+import type { EntryFields } from "./index-entry.ts";
+import { LeafReader } from "./leaf-reader.ts";
+import { type MergeInput, reorderInputs } from "./merge-queue.ts";
+import { type RunSpan, RunScan } from "./run-scan.ts";
+import { RunWriter } from "./run-writer.ts";
 
 export interface MergeJob {
   readonly kind: "merge";

@@ -3,11 +3,11 @@
  * run, but only one leaf. So leaves get only the space that branches leave.
  */
 import { crc32c } from "@sagong/base";
-import type { IndexFiles } from "../backend.js";
-import { DamagedDatabaseError } from "../damaged-database-error.js";
-import { DiskReads } from "../disk-reads.js";
-import { type CachedItem, PageCache } from "../page-cache.js";
-import { Branch, type PagePointer } from "./branch.js";
+import type { IndexFiles } from "../backend.ts";
+import { DamagedDatabaseError } from "../damaged-database-error.ts";
+import { DiskReads } from "../disk-reads.ts";
+import { type CachedItem, PageCache } from "../page-cache.ts";
+import { Branch, type PagePointer } from "./branch.ts";
 
 /** Approximate memory of a cached page besides its bytes. */
 const PAGE_OVERHEAD_BYTES = 300;

@@ -8,11 +8,11 @@ import {
   IndexChildren,
   type IndexPagePointer,
   type IndexRun,
-} from "../../gen/store.js";
-import type { FileSpan } from "../backend.js";
-import { BYTES_PER_KEY, type Steps } from "../steps.js";
-import type { StoreLimits } from "../store-limits.js";
-import { checkPage } from "./run-pages.js";
+} from "../../gen/store.ts";
+import type { FileSpan } from "../backend.ts";
+import { BYTES_PER_KEY, type Steps } from "../steps.ts";
+import type { StoreLimits } from "../store-limits.ts";
+import { checkPage } from "./run-pages.ts";
 
 export interface RunSpan extends FileSpan {
   readonly file: number;

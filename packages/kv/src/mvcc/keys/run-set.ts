@@ -4,18 +4,18 @@
  *
  *     planned ──mergeStep──▶ written ──finishMerge──▶ in the list of runs
  */
-import type { IndexRecord, IndexRun } from "../../gen/store.js";
-import type { IndexFiles } from "../backend.js";
-import { DamagedDatabaseError } from "../damaged-database-error.js";
-import { BEFORE_ALL } from "../revision.js";
-import { type Offload, RunningJob } from "../running-job.js";
-import type { StoreLimits } from "../store-limits.js";
-import type { EntrySource } from "./index-entry.js";
-import { KeyBytes } from "./key-bytes.js";
-import { countRunsToMerge } from "./run-merge.js";
-import { RunPages } from "./run-pages.js";
-import { RunWriter } from "./run-writer.js";
-import { Run } from "./run.js";
+import type { IndexRecord, IndexRun } from "../../gen/store.ts";
+import type { IndexFiles } from "../backend.ts";
+import { DamagedDatabaseError } from "../damaged-database-error.ts";
+import { BEFORE_ALL } from "../revision.ts";
+import { type Offload, RunningJob } from "../running-job.ts";
+import type { StoreLimits } from "../store-limits.ts";
+import type { EntrySource } from "./index-entry.ts";
+import { KeyBytes } from "./key-bytes.ts";
+import { countRunsToMerge } from "./run-merge.ts";
+import { RunPages } from "./run-pages.ts";
+import { RunWriter } from "./run-writer.ts";
+import { Run } from "./run.ts";
 
 type StoredRuns = Pick<IndexRecord, "runs" | "cleanedRevision" | "deadEntries">;
 

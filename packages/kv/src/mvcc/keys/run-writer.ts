@@ -7,13 +7,13 @@
  * A pointer holds the checksum of its page, so the root's pointer covers the whole run.
  */
 import { crc32c, EMPTY_BYTES } from "@sagong/base";
-import { IndexBranch, IndexChildren, IndexPagePointer, type IndexRun } from "../../gen/store.js";
-import type { StoreLimits } from "../store-limits.js";
-import { type EntryFields, keyCountChange } from "./index-entry.js";
-import { KeyBytes } from "./key-bytes.js";
-import { buildFilter } from "./key-filter.js";
-import { hashOfKey } from "./key-hash.js";
-import { LeafWriter } from "./leaf-writer.js";
+import { IndexBranch, IndexChildren, IndexPagePointer, type IndexRun } from "../../gen/store.ts";
+import type { StoreLimits } from "../store-limits.ts";
+import { type EntryFields, keyCountChange } from "./index-entry.ts";
+import { KeyBytes } from "./key-bytes.ts";
+import { buildFilter } from "./key-filter.ts";
+import { hashOfKey } from "./key-hash.ts";
+import { LeafWriter } from "./leaf-writer.ts";
 
 /** The part of a pointer that does not depend on the page's place in the file. */
 type PageSummary = Omit<IndexPagePointer, "offset" | "length" | "checksum">;

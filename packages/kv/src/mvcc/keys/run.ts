@@ -1,12 +1,12 @@
 /** Reads a run: the sorted entries of one period, in an immutable file (run-writer.ts). */
 import { assertDefined } from "@sagong/base";
-import type { IndexRun } from "../../gen/store.js";
-import { BEFORE_ALL, type Revision } from "../revision.js";
-import { type Branch, type PagePointer, toPagePointer } from "./branch.js";
-import type { EntryCursor, EntrySource, IndexEntry, KeyTotals } from "./index-entry.js";
-import { mayContain } from "./key-filter.js";
-import { LeafReader } from "./leaf-reader.js";
-import type { RunPages } from "./run-pages.js";
+import type { IndexRun } from "../../gen/store.ts";
+import { BEFORE_ALL, type Revision } from "../revision.ts";
+import { type Branch, type PagePointer, toPagePointer } from "./branch.ts";
+import type { EntryCursor, EntrySource, IndexEntry, KeyTotals } from "./index-entry.ts";
+import { mayContain } from "./key-filter.ts";
+import { LeafReader } from "./leaf-reader.ts";
+import type { RunPages } from "./run-pages.ts";
 
 /** Serves all searches that end within one call. */
 const SHARED_READER = new LeafReader();

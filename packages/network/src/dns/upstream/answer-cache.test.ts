@@ -1,7 +1,7 @@
 import { VirtualClock } from "@sagong/base";
 import { decode, encode, type Packet } from "dns-packet";
 import { expect, it } from "vitest";
-import { AnswerCache } from "./answer-cache.js";
+import { AnswerCache } from "./answer-cache.ts";
 
 const NAME = "api.example.com";
 const answer = (ttl: number): Buffer =>

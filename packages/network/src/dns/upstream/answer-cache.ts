@@ -1,6 +1,6 @@
 /** Caches upstream responses for their TTL, up to 30 s, like CoreDNS. */
 import type { Clock } from "@sagong/base";
-import { reduceTtls, ttlSeconds } from "./record-ttls.js";
+import { reduceTtls, ttlSeconds } from "./record-ttls.ts";
 
 const LIFETIME_MAX_SECONDS = 30;
 /**

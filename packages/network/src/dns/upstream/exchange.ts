@@ -3,8 +3,8 @@ import { createSocket } from "node:dgram";
 import { connect } from "node:net";
 import type { SocketAddress } from "@sagong/api/meta";
 import { type Clock, hostAndPort } from "@sagong/base";
-import { addLengthPrefix, MessageFrameDecoder } from "../message-frames.js";
-import type { Protocol } from "../query.js";
+import { addLengthPrefix, MessageFrameDecoder } from "../message-frames.ts";
+import type { Protocol } from "../query.ts";
 
 /**
  * Timeout of a query. The resolvers of our clients give up after 5 s, and there may be another

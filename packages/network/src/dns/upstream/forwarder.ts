@@ -4,9 +4,9 @@ import { Resolver } from "node:dns";
 import { parseSocketAddress, type SocketAddress } from "@sagong/api/meta";
 import { type Clock, errorText } from "@sagong/base";
 import { decode, TRUNCATED_RESPONSE } from "dns-packet";
-import { type Protocol, RCODE } from "../query.js";
-import { AnswerCache } from "./answer-cache.js";
-import { sendQuery } from "./exchange.js";
+import { type Protocol, RCODE } from "../query.ts";
+import { AnswerCache } from "./answer-cache.ts";
+import { sendQuery } from "./exchange.ts";
 
 const DNS_PORT = 53;
 /** Maximum number of servers to try per query: the same limit as in resolv.conf (MAXNS). */

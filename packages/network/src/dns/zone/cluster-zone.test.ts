@@ -1,9 +1,9 @@
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { Endpoint, EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { describe, expect, it } from "vitest";
-import { ClusterZone } from "./cluster-zone.js";
-import type { Directory } from "./directory.js";
-import { reverseName } from "./reverse-name.js";
+import { ClusterZone } from "./cluster-zone.ts";
+import type { Directory } from "./directory.ts";
+import { reverseName } from "./reverse-name.ts";
 
 const web: Service = {
   metadata: { namespace: "shop", name: "web" },

@@ -16,9 +16,9 @@ import type { Service } from "@sagong/api/gen/core-v1";
 import type { Endpoint, EndpointPort, EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { SERVICE_LABEL } from "@sagong/api/kinds";
 import { ipFamilyOf } from "@sagong/api/meta";
-import type { Directory } from "./directory.js";
-import type { RecordData, ZoneRecord } from "./record.js";
-import { reverseName } from "./reverse-name.js";
+import type { Directory } from "./directory.ts";
+import type { RecordData, ZoneRecord } from "./record.ts";
+import { reverseName } from "./reverse-name.ts";
 
 const SCHEMA_VERSION = "1.1.0";
 /** Lifetime of the records: the same as in CoreDNS. It is short, because pods move. */

@@ -14,8 +14,8 @@
  *     before it is ready.
  */
 import { PEERS_SUBDOMAIN, REPLICA_SUFFIX } from "@sagong/api/extensions";
-import type { Directory } from "./directory.js";
-import type { Peer, PeerDirectory } from "./peer.js";
+import type { Directory } from "./directory.ts";
+import type { Peer, PeerDirectory } from "./peer.ts";
 
 /** Maximum number of addresses in an answer. */
 const ADDRESSES_MAX = 256;

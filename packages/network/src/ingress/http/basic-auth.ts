@@ -8,7 +8,7 @@
 import { createHash, createHmac, randomBytes, timingSafeEqual } from "node:crypto";
 import type { PasswordHashes } from "@sagong/api/kinds";
 import { KeyMutex, Mutex } from "@sagong/base";
-import { hashApr1 } from "./apr1.js";
+import { hashApr1 } from "./apr1.ts";
 
 export type LoginResult = "accepted" | "refused" | "busy";
 

@@ -5,8 +5,8 @@ import type { Secret } from "@sagong/api/gen/core-v1";
 import type { Clock, Logger } from "@sagong/base";
 import type { KeyPair } from "@sagong/client/pki";
 import { encodeName, keyIdentifier, writeCertificate } from "@sagong/rpc/x509";
-import type { CertificateBinding } from "../routes/certificate-use.js";
-import { readCertificate, type UsableCertificate } from "./read-certificate.js";
+import type { CertificateBinding } from "../routes/certificate-use.ts";
+import { readCertificate, type UsableCertificate } from "./read-certificate.ts";
 
 interface CachedCertificate {
   readonly version: string | undefined;

@@ -2,12 +2,12 @@ import { Readable } from "node:stream";
 import { text as textOf } from "node:stream/consumers";
 import { type Random, randomBelow, seededRandom, VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { ConnectionTimeouts } from "../http1/connection-timeouts.js";
-import { ClientSocket, parseResponses } from "../testing/client-socket.js";
-import { ClientConnection } from "./client-connection.js";
-import type { ResponseMessage } from "./endpoint-response.js";
-import type { Exchange } from "./exchange.js";
-import { respondWithText } from "./write-response.js";
+import { ConnectionTimeouts } from "../http1/connection-timeouts.ts";
+import { ClientSocket, parseResponses } from "../testing/client-socket.ts";
+import { ClientConnection } from "./client-connection.ts";
+import type { ResponseMessage } from "./endpoint-response.ts";
+import type { Exchange } from "./exchange.ts";
+import { respondWithText } from "./write-response.ts";
 
 async function open(onRequest: (exchange: Exchange) => void = () => {}) {
   const clock = new VirtualClock();

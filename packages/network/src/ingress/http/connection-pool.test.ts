@@ -3,10 +3,10 @@ import { type AddressInfo, createServer, type Server } from "node:net";
 import { PassThrough, Readable } from "node:stream";
 import { VirtualClock } from "@sagong/base";
 import { afterEach, expect, it } from "vitest";
-import { type SocketEndpoint, socketEndpoint } from "../routes/service-endpoints.js";
-import { Cancellation } from "./cancellation.js";
-import { ConnectionPool } from "./connection-pool.js";
-import type { UpstreamResponse, UpstreamRequest } from "./endpoint-response.js";
+import { type SocketEndpoint, socketEndpoint } from "../routes/service-endpoints.ts";
+import { Cancellation } from "./cancellation.ts";
+import { ConnectionPool } from "./connection-pool.ts";
+import type { UpstreamResponse, UpstreamRequest } from "./endpoint-response.ts";
 
 const clock = new VirtualClock();
 const connections = new ConnectionPool({ clock });

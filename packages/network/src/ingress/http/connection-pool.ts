@@ -1,9 +1,9 @@
 /** Connections to endpoints: requests over HTTP/1.1, and a pool of idle connections. */
 import type { Clock } from "@sagong/base";
-import { ConnectionTimeouts } from "../http1/connection-timeouts.js";
-import type { SocketEndpoint } from "../routes/service-endpoints.js";
-import { type SendRequest, isRetryable, type UpstreamRequest } from "./endpoint-response.js";
-import { EndpointConnection } from "./endpoint-connection.js";
+import { ConnectionTimeouts } from "../http1/connection-timeouts.ts";
+import type { SocketEndpoint } from "../routes/service-endpoints.ts";
+import { type SendRequest, isRetryable, type UpstreamRequest } from "./endpoint-response.ts";
+import { EndpointConnection } from "./endpoint-connection.ts";
 
 /**
  * Maximum number of idle connections per endpoint, and their idle timeout. Servers close idle

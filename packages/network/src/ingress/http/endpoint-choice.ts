@@ -3,7 +3,7 @@
  * respond.
  */
 import type { Clock } from "@sagong/base";
-import type { SocketEndpoint } from "../routes/service-endpoints.js";
+import type { SocketEndpoint } from "../routes/service-endpoints.ts";
 
 /**
  * Time for which an endpoint is avoided. Long enough that a missing machine delays only a few

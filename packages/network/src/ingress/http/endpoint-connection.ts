@@ -9,18 +9,18 @@ import { connect, isIP, type Socket } from "node:net";
 import { type ConnectionOptions, connect as connectTls } from "node:tls";
 import { type Clock, errorText } from "@sagong/base";
 import { shareReadBuffer, SocketWriter } from "@sagong/base/real";
-import type { ConnectionTimeouts, TimedConnection } from "../http1/connection-timeouts.js";
-import { HeadReader } from "../http1/head-reader.js";
-import { beginBody, type BodySource, type IncomingBody } from "../http1/incoming-body.js";
-import { FieldScanner } from "../http1/message/field-lines.js";
-import { RESPONSE_ROLES } from "../http1/message/field-roles.js";
-import { MessageError } from "../http1/message/message-error.js";
-import { parseResponseHead } from "../http1/message/response-head.js";
-import { isRequestedUpgrade } from "../http1/message/upgrade-protocol.js";
-import { OutgoingBody } from "../http1/outgoing-body.js";
-import { addToWriteBatch, type BatchedWriter, writeMessage } from "../http1/write-batch.js";
-import type { EndpointTimeouts } from "../routes/route.js";
-import type { EndpointTls, SocketEndpoint } from "../routes/service-endpoints.js";
+import type { ConnectionTimeouts, TimedConnection } from "../http1/connection-timeouts.ts";
+import { HeadReader } from "../http1/head-reader.ts";
+import { beginBody, type BodySource, type IncomingBody } from "../http1/incoming-body.ts";
+import { FieldScanner } from "../http1/message/field-lines.ts";
+import { RESPONSE_ROLES } from "../http1/message/field-roles.ts";
+import { MessageError } from "../http1/message/message-error.ts";
+import { parseResponseHead } from "../http1/message/response-head.ts";
+import { isRequestedUpgrade } from "../http1/message/upgrade-protocol.ts";
+import { OutgoingBody } from "../http1/outgoing-body.ts";
+import { addToWriteBatch, type BatchedWriter, writeMessage } from "../http1/write-batch.ts";
+import type { EndpointTimeouts } from "../routes/route.ts";
+import type { EndpointTls, SocketEndpoint } from "../routes/service-endpoints.ts";
 import {
   ANSWER_MS,
   AttemptError,
@@ -29,7 +29,7 @@ import {
   HEADER_BYTES,
   STREAM_MS,
   type UpstreamRequest,
-} from "./endpoint-response.js";
+} from "./endpoint-response.ts";
 
 export interface EndpointConnectionOptions {
   readonly clock: Clock;

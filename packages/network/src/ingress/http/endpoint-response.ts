@@ -4,9 +4,9 @@
  */
 import type { Duplex, Readable } from "node:stream";
 import { errorText } from "@sagong/base";
-import type { EndpointTimeouts } from "../routes/route.js";
-import type { SocketEndpoint } from "../routes/service-endpoints.js";
-import type { Cancellation } from "./cancellation.js";
+import type { EndpointTimeouts } from "../routes/route.ts";
+import type { SocketEndpoint } from "../routes/service-endpoints.ts";
+import type { Cancellation } from "./cancellation.ts";
 
 export interface UpstreamRequest {
   readonly method: string;

@@ -1,7 +1,7 @@
 /** A request of a client and its response, independent of the HTTP version. */
 import type { Duplex, Readable } from "node:stream";
-import type { Entry, HeaderChange } from "../routes/route.js";
-import type { ResponseMessage } from "./endpoint-response.js";
+import type { Entry, HeaderChange } from "../routes/route.ts";
+import type { ResponseMessage } from "./endpoint-response.ts";
 
 /** A request as the client sent it. Its framing and syntax are valid. */
 export interface ReceivedRequest {

@@ -1,8 +1,8 @@
 /** Builds the header lines of forwarded requests, and applies the routes' header changes. */
-import type { HeaderChange } from "../routes/route.js";
-import { withoutFields } from "../http1/message/field-lines.js";
-import type { ReceivedRequest } from "./exchange.js";
-import type { RequestHead } from "./request-head.js";
+import type { HeaderChange } from "../routes/route.ts";
+import { withoutFields } from "../http1/message/field-lines.ts";
+import type { ReceivedRequest } from "./exchange.ts";
+import type { RequestHead } from "./request-head.ts";
 
 const PORTS = { http: "80", https: "443" } as const;
 /**

@@ -25,7 +25,7 @@ import {
 } from "@sagong/fixtures/ingress-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
-import { selfSignedPair } from "./certificates.js";
+import { selfSignedPair } from "./certificates.ts";
 
 describe("an ingress", () => {
   let cluster: IngressCluster;

@@ -1,15 +1,15 @@
 /** A request of a client over HTTP/1.1, and the framing of its response. */
 import { STATUS_CODES } from "node:http";
 import type { Duplex, Readable } from "node:stream";
-import type { Entry, HeaderChange } from "../routes/route.js";
-import type { StartedBody } from "../http1/incoming-body.js";
-import { fieldsIn } from "../http1/message/field-lines.js";
-import type { Http1RequestHead } from "../http1/message/request-head.js";
-import { chooseUpgrade } from "../http1/message/upgrade-protocol.js";
-import type { BodyFraming } from "../http1/outgoing-body.js";
-import type { ResponseMessage } from "./endpoint-response.js";
-import type { Exchange } from "./exchange.js";
-import { applyHeaderChange } from "./forwarded-headers.js";
+import type { Entry, HeaderChange } from "../routes/route.ts";
+import type { StartedBody } from "../http1/incoming-body.ts";
+import { fieldsIn } from "../http1/message/field-lines.ts";
+import type { Http1RequestHead } from "../http1/message/request-head.ts";
+import { chooseUpgrade } from "../http1/message/upgrade-protocol.ts";
+import type { BodyFraming } from "../http1/outgoing-body.ts";
+import type { ResponseMessage } from "./endpoint-response.ts";
+import type { Exchange } from "./exchange.ts";
+import { applyHeaderChange } from "./forwarded-headers.ts";
 
 /** The connection of an exchange. */
 export interface ExchangeConnection {

@@ -5,8 +5,8 @@
 import { type ClientHttp2Session, connect, constants, type OutgoingHttpHeaders } from "node:http2";
 import { Readable } from "node:stream";
 import type { Clock } from "@sagong/base";
-import type { SocketEndpoint } from "../routes/service-endpoints.js";
-import { tlsOptionsOf } from "./endpoint-connection.js";
+import type { SocketEndpoint } from "../routes/service-endpoints.ts";
+import { tlsOptionsOf } from "./endpoint-connection.ts";
 import {
   ANSWER_MS,
   type SendRequest,
@@ -14,9 +14,9 @@ import {
   CONNECT_MS,
   STREAM_MS,
   type UpstreamRequest,
-} from "./endpoint-response.js";
-import { RESPONSE_ROLES } from "../http1/message/field-roles.js";
-import { headersOf, scanHeaders } from "./http2-headers.js";
+} from "./endpoint-response.ts";
+import { RESPONSE_ROLES } from "../http1/message/field-roles.ts";
+import { headersOf, scanHeaders } from "./http2-headers.ts";
 
 const IDLE_MS = 60_000;
 

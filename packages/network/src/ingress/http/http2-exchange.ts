@@ -1,12 +1,12 @@
 /** Requests of clients over HTTP/2, through node:http2. */
 import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
 import type { Duplex, Readable } from "node:stream";
-import { REQUEST_ROLES } from "../http1/message/field-roles.js";
-import type { Entry, HeaderChange } from "../routes/route.js";
-import type { ResponseMessage } from "./endpoint-response.js";
-import type { Exchange } from "./exchange.js";
-import { applyHeaderChange } from "./forwarded-headers.js";
-import { headersOf, scanHeaders } from "./http2-headers.js";
+import { REQUEST_ROLES } from "../http1/message/field-roles.ts";
+import type { Entry, HeaderChange } from "../routes/route.ts";
+import type { ResponseMessage } from "./endpoint-response.ts";
+import type { Exchange } from "./exchange.ts";
+import { applyHeaderChange } from "./forwarded-headers.ts";
+import { headersOf, scanHeaders } from "./http2-headers.ts";
 
 const NO_TRAILERS = (): string => "";
 

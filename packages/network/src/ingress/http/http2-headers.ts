@@ -1,7 +1,7 @@
 /** Converts header fields between the objects of node:http2 and the lines of HTTP/1.1. */
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http";
-import type { FieldRoles } from "../http1/message/field-roles.js";
-import { fieldsIn, type ScannedFields, scanFields } from "../http1/message/field-lines.js";
+import type { FieldRoles } from "../http1/message/field-roles.ts";
+import { fieldsIn, type ScannedFields, scanFields } from "../http1/message/field-lines.ts";
 
 /** Reads headers as if they had been received over HTTP/1.1. Drops the pseudo-headers. */
 export function scanHeaders(headers: IncomingHttpHeaders, roles: FieldRoles): ScannedFields {

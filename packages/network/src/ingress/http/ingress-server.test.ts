@@ -3,9 +3,9 @@ import { Agent, get, type IncomingMessage } from "node:http";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { selfSignedPair } from "./certificates.js";
-import { IngressServer } from "./ingress-server.js";
-import { respondWithText } from "./write-response.js";
+import { selfSignedPair } from "./certificates.ts";
+import { IngressServer } from "./ingress-server.ts";
+import { respondWithText } from "./write-response.ts";
 
 const clock = realClock();
 const host = "127.0.0.1";

@@ -18,13 +18,13 @@ import {
   type Timer,
 } from "@sagong/base";
 import { ConnectionListener, type ServerTls } from "@sagong/rpc";
-import { ConnectionTimeouts } from "../http1/connection-timeouts.js";
-import { MessageError } from "../http1/message/message-error.js";
-import type { Entry } from "../routes/route.js";
-import { ClientConnection, HEADER_BYTES, IDLE_MS } from "./client-connection.js";
-import type { Exchange } from "./exchange.js";
-import { Http2Exchange } from "./http2-exchange.js";
-import { respondWithText } from "./write-response.js";
+import { ConnectionTimeouts } from "../http1/connection-timeouts.ts";
+import { MessageError } from "../http1/message/message-error.ts";
+import type { Entry } from "../routes/route.ts";
+import { ClientConnection, HEADER_BYTES, IDLE_MS } from "./client-connection.ts";
+import type { Exchange } from "./exchange.ts";
+import { Http2Exchange } from "./http2-exchange.ts";
+import { respondWithText } from "./write-response.ts";
 
 export interface IngressServerOptions {
   readonly hosts: readonly string[];

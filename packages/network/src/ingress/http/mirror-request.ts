@@ -1,7 +1,7 @@
 /** Copies requests for mirrors, which receive them in addition to the service. */
 import { Readable } from "node:stream";
-import type { UpstreamRequest } from "./endpoint-response.js";
-import { Cancellation } from "./cancellation.js";
+import type { UpstreamRequest } from "./endpoint-response.ts";
+import { Cancellation } from "./cancellation.ts";
 
 /**
  * Maximum size of a copied body. The body is collected completely first, so that a slow mirror

@@ -19,7 +19,7 @@ import {
   openIngressCluster,
 } from "@sagong/fixtures/ingress-cluster";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { selfSignedPair } from "./certificates.js";
+import { selfSignedPair } from "./certificates.ts";
 
 const namespace = "default";
 const pair = selfSignedPair({ clock: realClock() });

@@ -1,8 +1,8 @@
 import { generateKeyPairSync } from "node:crypto";
 import { realClock } from "@sagong/base/real";
 import { expect, it } from "vitest";
-import { selfSignedPair } from "./certificates.js";
-import { findCertificateError } from "./read-certificate.js";
+import { selfSignedPair } from "./certificates.ts";
+import { findCertificateError } from "./read-certificate.ts";
 
 const { cert, key } = selfSignedPair({ clock: realClock() });
 const { privateKey } = generateKeyPairSync("ed25519");

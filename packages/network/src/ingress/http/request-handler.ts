@@ -1,28 +1,28 @@
 /** Handles a request: finds its route, sends it to the service, and forwards the response. */
 import { errorText, type Random, randomFraction, TaskGroup } from "@sagong/base";
-import type { Backend, ForwardAction, Login, Mirror, Route } from "../routes/route.js";
-import { choosesCanary } from "../routes/choose-canary.js";
-import { EXPRESSION_PATH_MAX } from "../routes/expression-match.js";
-import { expandUrl, rewriteRequest } from "../routes/rewrite-path.js";
-import { admitsClient } from "../routes/protect-route.js";
-import type { RouteTable } from "../routes/route-table.js";
-import { applyPathChange, type PortPair, redirectTarget } from "../routes/change-path.js";
-import type { UpstreamResponse, UpstreamRequest } from "./endpoint-response.js";
-import { ServiceClient, type ServiceClientParts } from "./service-client.js";
-import { type AcmeChallenges, CHALLENGE_PATH } from "./acme-challenges.js";
-import { Cancellation } from "./cancellation.js";
-import { BasicAuth, challengeOf } from "./basic-auth.js";
-import { limitBody } from "./limit-body.js";
-import { copyRequest } from "./mirror-request.js";
-import type { Exchange } from "./exchange.js";
-import { applyHeaderChange, fieldLine, requestLines } from "./forwarded-headers.js";
-import { type ErrorResponse, RequestHead } from "./request-head.js";
+import type { Backend, ForwardAction, Login, Mirror, Route } from "../routes/route.ts";
+import { choosesCanary } from "../routes/choose-canary.ts";
+import { EXPRESSION_PATH_MAX } from "../routes/expression-match.ts";
+import { expandUrl, rewriteRequest } from "../routes/rewrite-path.ts";
+import { admitsClient } from "../routes/protect-route.ts";
+import type { RouteTable } from "../routes/route-table.ts";
+import { applyPathChange, type PortPair, redirectTarget } from "../routes/change-path.ts";
+import type { UpstreamResponse, UpstreamRequest } from "./endpoint-response.ts";
+import { ServiceClient, type ServiceClientParts } from "./service-client.ts";
+import { type AcmeChallenges, CHALLENGE_PATH } from "./acme-challenges.ts";
+import { Cancellation } from "./cancellation.ts";
+import { BasicAuth, challengeOf } from "./basic-auth.ts";
+import { limitBody } from "./limit-body.ts";
+import { copyRequest } from "./mirror-request.ts";
+import type { Exchange } from "./exchange.ts";
+import { applyHeaderChange, fieldLine, requestLines } from "./forwarded-headers.ts";
+import { type ErrorResponse, RequestHead } from "./request-head.ts";
 import {
   respondWithBody,
   respondWithRedirect,
   respondWithText,
   pipeUpgradedStreams,
-} from "./write-response.js";
+} from "./write-response.ts";
 
 export interface RequestHandlerParts extends ServiceClientParts {
   /** Undefined until the informers have synced. */

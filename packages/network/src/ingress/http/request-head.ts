@@ -1,8 +1,8 @@
 /** The parts of a request that select its route. */
-import type { Entry } from "../routes/route.js";
-import type { RoutedRequest } from "../routes/match-request.js";
-import { normalizePath } from "../routes/request-path.js";
-import type { ReceivedRequest } from "./exchange.js";
+import type { Entry } from "../routes/route.ts";
+import type { RoutedRequest } from "../routes/match-request.ts";
+import { normalizePath } from "../routes/request-path.ts";
+import type { ReceivedRequest } from "./exchange.ts";
 
 /** Response to a rejected request. */
 export interface ErrorResponse {

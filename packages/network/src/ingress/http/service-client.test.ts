@@ -1,10 +1,10 @@
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import { socketEndpoint } from "../routes/service-endpoints.js";
-import { Cancellation } from "./cancellation.js";
-import { type SendRequest, AttemptError, type UpstreamResponse } from "./endpoint-response.js";
-import type { ErrorResponse } from "./request-head.js";
-import { ServiceClient } from "./service-client.js";
+import { socketEndpoint } from "../routes/service-endpoints.ts";
+import { Cancellation } from "./cancellation.ts";
+import { type SendRequest, AttemptError, type UpstreamResponse } from "./endpoint-response.ts";
+import type { ErrorResponse } from "./request-head.ts";
+import { ServiceClient } from "./service-client.ts";
 
 /** Sends a request to a service whose only endpoint refuses the first connection. */
 function sendToRefusingEndpoint() {

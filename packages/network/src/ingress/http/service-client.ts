@@ -6,8 +6,8 @@
  * AS2 The client's body is only read after the connection to an endpoint is established.
  */
 import { type Clock, errorText, hasCode, type Logger, type Timer } from "@sagong/base";
-import type { ServicePortKey } from "../routes/route.js";
-import type { ServiceEndpoints, SocketEndpoint } from "../routes/service-endpoints.js";
+import type { ServicePortKey } from "../routes/route.ts";
+import type { ServiceEndpoints, SocketEndpoint } from "../routes/service-endpoints.ts";
 import {
   type SendRequest,
   AttemptError,
@@ -15,9 +15,9 @@ import {
   isRetryable,
   type UpstreamResponse,
   type UpstreamRequest,
-} from "./endpoint-response.js";
-import { EndpointPicker } from "./endpoint-choice.js";
-import type { ErrorResponse } from "./request-head.js";
+} from "./endpoint-response.ts";
+import { EndpointPicker } from "./endpoint-choice.ts";
+import type { ErrorResponse } from "./request-head.ts";
 
 export interface ServiceClientParts {
   readonly endpointsOf: (key: ServicePortKey) => ServiceEndpoints;

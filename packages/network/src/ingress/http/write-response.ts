@@ -1,9 +1,9 @@
 /** Writes responses that the ingress generates itself, and joins connections after an upgrade. */
 import type { Duplex } from "node:stream";
-import type { HeaderChange } from "../routes/route.js";
-import { type ResponseMessage, STREAM_MS, type UpstreamResponse } from "./endpoint-response.js";
-import type { Exchange } from "./exchange.js";
-import { applyHeaderChange, fieldLine } from "./forwarded-headers.js";
+import type { HeaderChange } from "../routes/route.ts";
+import { type ResponseMessage, STREAM_MS, type UpstreamResponse } from "./endpoint-response.ts";
+import type { Exchange } from "./exchange.ts";
+import { applyHeaderChange, fieldLine } from "./forwarded-headers.ts";
 
 const NO_TRAILERS = (): string => "";
 

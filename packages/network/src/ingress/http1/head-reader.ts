@@ -1,5 +1,5 @@
 /** Collects received bytes until the head of an HTTP/1.1 message is complete. */
-import { MessageError } from "./message/message-error.js";
+import { MessageError } from "./message/message-error.ts";
 
 const HEAD_END = Buffer.from("\r\n\r\n");
 const NO_BYTES = Buffer.alloc(0);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { HeadReader } from "./head-reader.js";
-import { ChunkedDecoder } from "./message/chunked-decoder.js";
-import { isKeepAlive } from "./message/request-head.js";
+import { HeadReader } from "./head-reader.ts";
+import { ChunkedDecoder } from "./message/chunked-decoder.ts";
+import { isKeepAlive } from "./message/request-head.ts";
 
 const readChunks = (extension: string): number =>
   new ChunkedDecoder().read(Buffer.from(`1${extension}\r\na\r\n0\r\n\r\n`), () => {});

@@ -5,8 +5,8 @@
  * IB1 If nobody reads the stream, the connection is paused.
  */
 import { Readable } from "node:stream";
-import { ChunkedDecoder } from "./message/chunked-decoder.js";
-import type { BodyEnd } from "./message/response-head.js";
+import { ChunkedDecoder } from "./message/chunked-decoder.ts";
+import type { BodyEnd } from "./message/response-head.ts";
 
 /** The connection that the body comes from. */
 export interface BodySource {

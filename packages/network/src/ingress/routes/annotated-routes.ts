@@ -1,10 +1,10 @@
 /** Converts all ingresses to routes, with the annotations that concern several ingresses. */
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { type ForeignSettings, ingressPathsOf, isSamePath, pairCanary } from "@sagong/api/kinds";
-import { backendOf, type IngressRouteOptions, ingressRoutes, pathRoute } from "./ingress-routes.js";
-import { closeRoute } from "./protect-route.js";
-import type { SecretFinder } from "./redirect-acme-hosts.js";
-import type { Route } from "./route.js";
+import { backendOf, type IngressRouteOptions, ingressRoutes, pathRoute } from "./ingress-routes.ts";
+import { closeRoute } from "./protect-route.ts";
+import type { SecretFinder } from "./redirect-acme-hosts.ts";
+import type { Route } from "./route.ts";
 
 export interface AnnotatedIngress extends Omit<IngressRouteOptions, "canaryOf" | "secretOf"> {
   readonly ingress: Ingress;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { redirectTarget } from "./change-path.js";
-import type { Entry, RedirectAction } from "./route.js";
+import { redirectTarget } from "./change-path.ts";
+import type { Entry, RedirectAction } from "./route.ts";
 
 const doors = [
   { http: 10_080, https: 10_443 },

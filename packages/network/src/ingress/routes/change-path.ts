@@ -1,7 +1,7 @@
 /** Calculates the new path of a rewritten request, and the target of a redirect. */
-import { withoutTrailingSlash } from "./match-path.js";
-import type { Entry, PathChange, RedirectAction } from "./route.js";
-import type { RoutedRequest } from "./match-request.js";
+import { withoutTrailingSlash } from "./match-path.ts";
+import type { Entry, PathChange, RedirectAction } from "./route.ts";
+import type { RoutedRequest } from "./match-request.ts";
 
 /** Applies a path change. `prefix`: the part of the path that the route has matched. */
 export function applyPathChange(

@@ -1,6 +1,6 @@
 import type { CanarySettings } from "@sagong/api/kinds";
 import { type Random, randomFraction } from "@sagong/base";
-import type { RoutedRequest } from "./match-request.js";
+import type { RoutedRequest } from "./match-request.ts";
 
 /** Whether a request goes to the canary. The header decides first, then the cookie, then the weight. */
 export function choosesCanary(

@@ -21,10 +21,10 @@ import type {
   PathMatch,
   RequestMatch,
   RouteFilters,
-} from "./route.js";
-import { closedBy, type ConditionFault } from "./listeners.js";
-import type { PatternCompiler } from "./regular-expression.js";
-import { findClosingRuleField } from "./unsupported-fields.js";
+} from "./route.ts";
+import { closedBy, type ConditionFault } from "./listeners.ts";
+import type { PatternCompiler } from "./regular-expression.ts";
+import { findClosingRuleField } from "./unsupported-fields.ts";
 
 const PATTERN = "RegularExpression";
 /** Durations according to GEP-2257: like in Go, but without signs and fractions. */

@@ -1,7 +1,7 @@
 /** CORS by the annotations of ingress-nginx, and by the filter of Gateway API. Their wildcards differ. */
 import type { HTTPRouteFilter, HTTPRouteRule } from "@sagong/api/gen/gateway-v1";
 import type { CorsSettings } from "@sagong/api/kinds";
-import type { CorsPolicy } from "./route.js";
+import type { CorsPolicy } from "./route.ts";
 
 /** Caches must not give the response for one origin to another. */
 const VARY = [{ name: "vary", value: "Origin" }];

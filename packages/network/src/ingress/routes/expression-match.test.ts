@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { fixedPartOf } from "./expression-match.js";
+import { fixedPartOf } from "./expression-match.ts";
 
 it("finds the fixed part of a path, also of one that is too long to compile", () => {
   const long = `/a${"[".repeat(1_000_000)}`;

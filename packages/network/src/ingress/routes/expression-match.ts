@@ -1,7 +1,7 @@
 /** Matches the paths of ingresses that are regular expressions. */
 import { EXPRESSION_LENGTH_MAX, type PathExpression } from "@sagong/api/kinds";
-import { decodePath } from "./request-path.js";
-import type { PathMatch } from "./route.js";
+import { decodePath } from "./request-path.ts";
+import type { PathMatch } from "./route.ts";
 
 /** Maximum length of a path that an expression reads: nginx's limit for the line of a request. */
 export const EXPRESSION_PATH_MAX = 8_192;

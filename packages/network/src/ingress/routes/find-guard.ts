@@ -1,10 +1,10 @@
 /** Finds the protected route that a server would take a request for, however it reads the path. */
-import { EXPRESSION_PATH_MAX, fixedPartOf } from "./expression-match.js";
-import { matchesPath, withoutTrailingSlash } from "./match-path.js";
-import { matchesFields, type RoutedRequest } from "./match-request.js";
-import { isProtected } from "./protect-route.js";
-import { decodePath, toLenientPath } from "./request-path.js";
-import type { Action, PathMatch, Route } from "./route.js";
+import { EXPRESSION_PATH_MAX, fixedPartOf } from "./expression-match.ts";
+import { matchesPath, withoutTrailingSlash } from "./match-path.ts";
+import { matchesFields, type RoutedRequest } from "./match-request.ts";
+import { isProtected } from "./protect-route.ts";
+import { decodePath, toLenientPath } from "./request-path.ts";
+import type { Action, PathMatch, Route } from "./route.ts";
 
 const AMBIGUOUS: Action = {
   type: "refuse",

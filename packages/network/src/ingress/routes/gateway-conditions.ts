@@ -4,9 +4,9 @@ import { equalTrees } from "@sagong/api/codec";
 import type { Gateway, GatewayClass, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Condition } from "@sagong/api/gen/meta-v1";
 import { CONTROLLER_NAME } from "@sagong/api/kinds";
-import type { PlannedListener, PlannedParent } from "./gateway-routes.js";
-import type { ConditionFault } from "./listeners.js";
-import { findIgnoredGatewayFields, findIgnoredRouteFields } from "./unsupported-fields.js";
+import type { PlannedListener, PlannedParent } from "./gateway-routes.ts";
+import type { ConditionFault } from "./listeners.ts";
+import { findIgnoredGatewayFields, findIgnoredRouteFields } from "./unsupported-fields.ts";
 
 export interface ConditionContext {
   readonly nowText: string;

@@ -1,9 +1,9 @@
 import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import { describe, expect, it } from "vitest";
-import { gatewayClassStatus, gatewayStatus, routeStatus } from "./gateway-conditions.js";
-import { type GatewayObjects, planGateways } from "./gateway-routes.js";
-import { loadPatternCompiler } from "./regular-expression.js";
-import { RouteTable } from "./route-table.js";
+import { gatewayClassStatus, gatewayStatus, routeStatus } from "./gateway-conditions.ts";
+import { type GatewayObjects, planGateways } from "./gateway-routes.ts";
+import { loadPatternCompiler } from "./regular-expression.ts";
+import { RouteTable } from "./route-table.ts";
 
 const compile = await loadPatternCompiler();
 const listener = { name: "http", port: 80, protocol: "HTTP" };

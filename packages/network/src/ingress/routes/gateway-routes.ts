@@ -18,15 +18,15 @@ import type {
   ReferenceGrant,
 } from "@sagong/api/gen/gateway-v1";
 import { CONTROLLER_NAME, findProtectingAnnotation } from "@sagong/api/kinds";
-import type { CertificateBinding } from "./certificate-use.js";
+import type { CertificateBinding } from "./certificate-use.ts";
 import {
   actionOf,
   hasUnknownFilter,
   matchesOf,
   routeFiltersOf,
   findUnsupportedPart,
-} from "./convert-http-route.js";
-import { gatewayCorsPolicy } from "./cors-policy.js";
+} from "./convert-http-route.ts";
+import { gatewayCorsPolicy } from "./cors-policy.ts";
 import {
   closedBy,
   intersectHostnames,
@@ -36,12 +36,12 @@ import {
   type ConditionFault,
   isReferenceGranted,
   allowsRoutesFrom,
-} from "./listeners.js";
-import { fallbackRedirects, redirectedHostsOf, redirectRoute } from "./redirect-acme-hosts.js";
-import type { PatternCompiler } from "./regular-expression.js";
-import type { Action, Backend, Entry, Mirror, Route, ServicePortKey } from "./route.js";
-import { backendProtocolOf } from "./service-endpoints.js";
-import { findClosingListenerField, findClosingRuleField } from "./unsupported-fields.js";
+} from "./listeners.ts";
+import { fallbackRedirects, redirectedHostsOf, redirectRoute } from "./redirect-acme-hosts.ts";
+import type { PatternCompiler } from "./regular-expression.ts";
+import type { Action, Backend, Entry, Mirror, Route, ServicePortKey } from "./route.ts";
+import { backendProtocolOf } from "./service-endpoints.ts";
+import { findClosingListenerField, findClosingRuleField } from "./unsupported-fields.ts";
 
 export interface GatewayObjects {
   readonly classes: readonly GatewayClass[];

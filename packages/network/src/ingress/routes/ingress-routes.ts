@@ -12,16 +12,16 @@ import {
   type NginxSettings,
   type PathExpressionCompiler,
 } from "@sagong/api/kinds";
-import { nginxCorsPolicy } from "./cors-policy.js";
-import { expressionMatch } from "./expression-match.js";
-import { applyAccessRestrictions } from "./protect-route.js";
+import { nginxCorsPolicy } from "./cors-policy.ts";
+import { expressionMatch } from "./expression-match.ts";
+import { applyAccessRestrictions } from "./protect-route.ts";
 import {
   fallbackRedirects,
   redirectedHostsOf,
   redirectRoute,
   type SecretFinder,
-} from "./redirect-acme-hosts.js";
-import type { Action, Backend, Canary, Entry, HeaderChange, Route } from "./route.js";
+} from "./redirect-acme-hosts.ts";
+import type { Action, Backend, Canary, Entry, HeaderChange, Route } from "./route.ts";
 
 export interface IngressRouteOptions {
   /** Default: the annotations alone, without their secret. */

@@ -3,7 +3,7 @@ import { GATEWAYS, HTTP_ROUTES } from "@sagong/api";
 import type { Namespace } from "@sagong/api/gen/core-v1";
 import type { Gateway, Listener, ReferenceGrant } from "@sagong/api/gen/gateway-v1";
 import { matchesLabels } from "@sagong/api/selectors";
-import type { Entry } from "./route.js";
+import type { Entry } from "./route.ts";
 
 export interface ConditionFault {
   readonly reason: string;

@@ -1,4 +1,4 @@
-import type { PathMatch } from "./route.js";
+import type { PathMatch } from "./route.ts";
 
 /**
  * Whether the route's path matches a normalized path (`request-path.ts`). A prefix consists of whole

@@ -1,5 +1,5 @@
-import { matchesPath } from "./match-path.js";
-import type { Entry, FieldMatch, Route } from "./route.js";
+import { matchesPath } from "./match-path.ts";
+import type { Entry, FieldMatch, Route } from "./route.ts";
 
 export interface RoutedRequest {
   readonly entry: Entry;

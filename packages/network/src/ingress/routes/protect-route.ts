@@ -1,8 +1,8 @@
 /** Applies the access restrictions in an ingress's annotations to its routes. */
 import { EXPRESSION_SYNTAX, type ForeignSettings } from "@sagong/api/kinds";
 import { type IpRange, parseIp, rangeHolds } from "@sagong/api/meta";
-import { expressionMatch } from "./expression-match.js";
-import type { Action, ClientLists, Route } from "./route.js";
+import { expressionMatch } from "./expression-match.ts";
+import type { Action, ClientLists, Route } from "./route.ts";
 
 const LOADING: Action = {
   type: "refuse",

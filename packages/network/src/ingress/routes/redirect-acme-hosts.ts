@@ -2,8 +2,8 @@
 import { keyOf, keyText, type KubeObject } from "@sagong/api";
 import { type AcmeRequest, readIssuedCertificate } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
-import { TO_HTTPS } from "./protect-route.js";
-import type { Route } from "./route.js";
+import { TO_HTTPS } from "./protect-route.ts";
+import type { Route } from "./route.ts";
 
 /** The annotation of ingress-nginx that switches its redirect off, with or without its prefix. */
 const SSL_REDIRECT = /(?:^|\.)ingress\.kubernetes\.io\/ssl-redirect$/;

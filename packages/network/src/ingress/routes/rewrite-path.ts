@@ -1,8 +1,8 @@
 /** Expands the targets of rewrites and redirects, as nginx's `rewrite` and `return` do. */
 import { TEMPLATE_VARIABLE, URL_TEMPLATE, type UrlVariable } from "@sagong/api/kinds";
-import type { RoutedRequest } from "./match-request.js";
-import { decodePath, toLenientPath } from "./request-path.js";
-import type { PathMatch } from "./route.js";
+import type { RoutedRequest } from "./match-request.ts";
+import { decodePath, toLenientPath } from "./request-path.ts";
+import type { PathMatch } from "./route.ts";
 
 export interface TemplateRequest extends Pick<RoutedRequest, "entry" | "host" | "path"> {
   readonly authority: string;

@@ -1,10 +1,10 @@
 import type { IngressSpec } from "@sagong/api/gen/networking-v1";
 import { describe, expect, it } from "vitest";
-import { ingressRoutes } from "./ingress-routes.js";
-import { normalizePath } from "./request-path.js";
-import type { Route } from "./route.js";
-import type { RoutedRequest } from "./match-request.js";
-import { RouteTable } from "./route-table.js";
+import { ingressRoutes } from "./ingress-routes.ts";
+import { normalizePath } from "./request-path.ts";
+import type { Route } from "./route.ts";
+import type { RoutedRequest } from "./match-request.ts";
+import { RouteTable } from "./route-table.ts";
 
 const to = (name: string) => ({ service: { name, port: { number: 80 } } });
 

@@ -4,12 +4,12 @@
  * host matches the request, the next host is checked.
  */
 import { addToGroup, compareText } from "@sagong/base";
-import { applyGuards } from "./find-guard.js";
-import { withoutTrailingSlash } from "./match-path.js";
-import { matchesRequest, type RoutedRequest } from "./match-request.js";
-import { isProtected } from "./protect-route.js";
-import { normalizeRoutePath } from "./request-path.js";
-import type { Route } from "./route.js";
+import { applyGuards } from "./find-guard.ts";
+import { withoutTrailingSlash } from "./match-path.ts";
+import { matchesRequest, type RoutedRequest } from "./match-request.ts";
+import { isProtected } from "./protect-route.ts";
+import { normalizeRoutePath } from "./request-path.ts";
+import type { Route } from "./route.ts";
 
 /** Matches paths that servers may read in several ways. */
 const UNUSUAL = /\/\/|[%;\\A-Z]/;

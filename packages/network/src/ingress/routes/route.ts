@@ -10,7 +10,7 @@ import type {
   PasswordHashes,
   PathExpression,
 } from "@sagong/api/kinds";
-import type { Pattern } from "./regular-expression.js";
+import type { Pattern } from "./regular-expression.ts";
 
 /** The port through which a request arrived. */
 export type Entry = "http" | "https";

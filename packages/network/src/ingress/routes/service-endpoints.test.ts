@@ -1,7 +1,7 @@
 import { ON_DEMAND } from "@sagong/api/extensions";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { expect, it } from "vitest";
-import { serviceEndpoints } from "./service-endpoints.js";
+import { serviceEndpoints } from "./service-endpoints.ts";
 
 it("serviceEndpoints() returns the ready pods, or the address of an on-demand service", () => {
   const slice: EndpointSlice = {

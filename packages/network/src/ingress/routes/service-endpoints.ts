@@ -2,7 +2,7 @@
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { Endpoint, EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { findProtectingAnnotation } from "@sagong/api/kinds";
-import { onDemandEndpoint } from "../../proxy/plan/on-demand-endpoint.js";
+import { onDemandEndpoint } from "../../proxy/plan/on-demand-endpoint.ts";
 
 export interface ServiceEndpoints {
   readonly endpoints: readonly SocketEndpoint[];

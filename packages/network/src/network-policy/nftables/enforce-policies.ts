@@ -8,10 +8,10 @@
  */
 import { ipFamilyOf } from "@sagong/api/meta";
 import { pushAll } from "@sagong/base";
-import type { PodPolicies } from "../plan/pod-policies.js";
-import type { TrafficChange } from "../plan/traffic-plan.js";
-import { type Direction, DIRECTIONS, type PolicyRules } from "../plan/traffic-rules.js";
-import { ruleTexts } from "./rule-text.js";
+import type { PodPolicies } from "../plan/pod-policies.ts";
+import type { TrafficChange } from "../plan/traffic-plan.ts";
+import { type Direction, DIRECTIONS, type PolicyRules } from "../plan/traffic-rules.ts";
+import { ruleTexts } from "./rule-text.ts";
 import {
   emptyTableCommands,
   isolationChain,
@@ -22,7 +22,7 @@ import {
   selectionSetKey,
   hairpinSetName,
   setsOf,
-} from "./table-layout.js";
+} from "./table-layout.ts";
 
 interface Element {
   readonly set: string;

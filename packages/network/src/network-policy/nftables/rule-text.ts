@@ -2,7 +2,7 @@
  * Writes the rules of policies in the language of nft. Each line accepts one kind of connection.
  */
 import { type IpFamily, type IpRange, rangeText } from "@sagong/api/meta";
-import { nftName } from "../../nftables/nft-text.js";
+import { nftName } from "../../nftables/nft-text.ts";
 import type {
   Direction,
   Peer,
@@ -10,7 +10,7 @@ import type {
   PortRange,
   Protocol,
   TrafficRule,
-} from "../plan/traffic-rules.js";
+} from "../plan/traffic-rules.ts";
 
 export const FAMILIES = ["IPv4", "IPv6"] as const;
 /** Keywords for an address family in nft: its header and the type of its addresses. */

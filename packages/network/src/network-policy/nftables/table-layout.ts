@@ -9,9 +9,9 @@
  * this hook. "Accept" only ends one of the two chains, so a connection between two pods must pass both.
  */
 import type { IpFamily } from "@sagong/api/meta";
-import { nftName } from "../../nftables/nft-text.js";
-import { type Direction, DIRECTIONS, type PolicyRules } from "../plan/traffic-rules.js";
-import { FAMILIES, FAMILY_WORDS, namedPortSet, selectionSet } from "./rule-text.js";
+import { nftName } from "../../nftables/nft-text.ts";
+import { type Direction, DIRECTIONS, type PolicyRules } from "../plan/traffic-rules.ts";
+import { FAMILIES, FAMILY_WORDS, namedPortSet, selectionSet } from "./rule-text.ts";
 
 /** Name of the map from each address to the chain that checks all of its policies. */
 export function isolationMap(direction: Direction, family: IpFamily): string {

@@ -1,8 +1,8 @@
 /** The connections that network policies allow. Pure. */
-export { usesHostNetwork } from "./pod-facts.js";
-export { policyRules } from "./policy-rules.js";
-export { evaluatePolicies, type PolicyLookup } from "./predict-decision.js";
-export { TrafficPlan } from "./traffic-plan.js";
+export { usesHostNetwork } from "./pod-facts.ts";
+export { policyRules } from "./policy-rules.ts";
+export { evaluatePolicies, type PolicyLookup } from "./predict-decision.ts";
+export { TrafficPlan } from "./traffic-plan.ts";
 export type {
   Peer,
   PodSelection,
@@ -11,4 +11,4 @@ export type {
   PortRange,
   Protocol,
   TrafficRule,
-} from "./traffic-rules.js";
+} from "./traffic-rules.ts";

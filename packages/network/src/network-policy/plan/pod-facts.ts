@@ -2,7 +2,7 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Labels } from "@sagong/api/selectors";
 import { hasEnded } from "@sagong/api/types";
-import type { Protocol } from "./traffic-rules.js";
+import type { Protocol } from "./traffic-rules.ts";
 
 export interface PodNetworkInfo {
   /** Key of the pod: `namespace/name`. */

@@ -2,8 +2,8 @@
  * Finds the policies that apply to a pod. If a policy applies to a direction, connections in that
  * direction are refused unless a policy allows them. Pure.
  */
-import type { NamedPort, PodNetworkInfo } from "./pod-facts.js";
-import type { Direction, PolicyRules } from "./traffic-rules.js";
+import type { NamedPort, PodNetworkInfo } from "./pod-facts.ts";
+import type { Direction, PolicyRules } from "./traffic-rules.ts";
 
 export type PodMatcher = (pod: PodNetworkInfo) => boolean;
 

@@ -18,7 +18,7 @@ import type {
   PortMatch,
   Protocol,
   TrafficRule,
-} from "./traffic-rules.js";
+} from "./traffic-rules.ts";
 
 export function policyRules({ metadata, spec = {} }: NetworkPolicy): PolicyRules {
   const { namespace = "", name = "" } = metadata;

@@ -3,11 +3,11 @@ import type { IPBlock, NetworkPolicyPeer, NetworkPolicyPort } from "@sagong/api/
 import { matchesLabels } from "@sagong/api/selectors";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { namespaceObject, podObject, policyObject } from "../testing/objects.js";
-import { connectionsOf, type ClusterState, world } from "../testing/random-worlds.js";
-import { type Connection, evaluatePolicies } from "./predict-decision.js";
-import type { PodPolicies } from "./pod-policies.js";
-import { TrafficPlan } from "./traffic-plan.js";
+import { namespaceObject, podObject, policyObject } from "../testing/objects.ts";
+import { connectionsOf, type ClusterState, world } from "../testing/random-worlds.ts";
+import { type Connection, evaluatePolicies } from "./predict-decision.ts";
+import type { PodPolicies } from "./pod-policies.ts";
+import { TrafficPlan } from "./traffic-plan.ts";
 
 const RUNS = { numRuns: 50 };
 

@@ -4,7 +4,7 @@
  * same results. Prediction and enforcement both ignore connections between a pod and its own node.
  */
 import { type IpAddress, parseIp, rangeHolds } from "@sagong/api/meta";
-import type { PodPolicies } from "./pod-policies.js";
+import type { PodPolicies } from "./pod-policies.ts";
 import {
   type Direction,
   type Peer,
@@ -12,7 +12,7 @@ import {
   type PortMatch,
   type Protocol,
   type TrafficRule,
-} from "./traffic-rules.js";
+} from "./traffic-rules.ts";
 
 export interface Connection {
   readonly source: string;

@@ -10,10 +10,10 @@
 import type { Namespace, Pod } from "@sagong/api/gen/core-v1";
 import type { NetworkPolicy } from "@sagong/api/gen/networking-v1";
 import { labelMatcher, type Labels } from "@sagong/api/selectors";
-import { type PodNetworkInfo, podNetworkInfoOf } from "./pod-facts.js";
-import { type PodMatcher, type PodPolicies, podPolicies } from "./pod-policies.js";
-import { policyRules } from "./policy-rules.js";
-import type { PodSelection, PolicyRules } from "./traffic-rules.js";
+import { type PodNetworkInfo, podNetworkInfoOf } from "./pod-facts.ts";
+import { type PodMatcher, type PodPolicies, podPolicies } from "./pod-policies.ts";
+import { policyRules } from "./policy-rules.ts";
+import type { PodSelection, PolicyRules } from "./traffic-rules.ts";
 
 export interface TrafficPlanOptions {
   /** Node whose pods must follow the policies. Default: all nodes. */

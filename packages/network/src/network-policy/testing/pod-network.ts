@@ -16,8 +16,8 @@ import { promisify } from "node:util";
 import type { IpFamily } from "@sagong/api/meta";
 import { removeTree } from "@sagong/base/real";
 import { NetworkNamespace } from "@sagong/base/testing";
-import { Nftables } from "../../nftables/nftables.js";
-import type { Protocol } from "../plan/traffic-rules.js";
+import { Nftables } from "../../nftables/nftables.ts";
+import type { Protocol } from "../plan/traffic-rules.ts";
 
 /** Path of this folder under `src`, even when the compiled module runs. */
 const SOURCE_FOLDER = new URL("../../../src/network-policy/testing/", import.meta.url);

@@ -9,7 +9,7 @@ import type {
   NetworkPolicySpec,
 } from "@sagong/api/gen/networking-v1";
 import * as fc from "fast-check";
-import type { Connection } from "../plan/predict-decision.js";
+import type { Connection } from "../plan/predict-decision.ts";
 
 export interface ClusterState {
   /** Pods by `namespace/name`. */

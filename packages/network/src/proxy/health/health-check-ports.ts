@@ -5,7 +5,7 @@
  */
 import { errorText, hasCode } from "@sagong/base";
 import type { ListeningServer } from "@sagong/client/controller";
-import { type HttpResponse, startHttpServer } from "./http-responses.js";
+import { type HttpResponse, startHttpServer } from "./http-responses.ts";
 
 export interface HealthCheck {
   readonly port: number;

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import { startHttpServer } from "./http-responses.js";
+import { startHttpServer } from "./http-responses.ts";
 
 describe("startHttpServer()", () => {
   it("rejects requests from websites", async () => {

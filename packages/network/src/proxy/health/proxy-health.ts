@@ -5,7 +5,7 @@
  */
 import type { Node } from "@sagong/api/gen/core-v1";
 import type { Clock } from "@sagong/base";
-import type { HttpResponse } from "./http-responses.js";
+import type { HttpResponse } from "./http-responses.ts";
 
 /**
  * Maximum waiting time of a change, as in kube-proxy: twice its sync period of 30 s, and at least

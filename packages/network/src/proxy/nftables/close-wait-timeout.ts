@@ -2,7 +2,7 @@
  * The kernel forgets a half-closed connection after a minute of silence. A later response then
  * misses its address translation, and never reaches the client.
  */
-import { runTool } from "../../nftables/run-tool.js";
+import { runTool } from "../../nftables/run-tool.ts";
 
 const SETTING = "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_close_wait";
 /** The default of kube-proxy's --conntrack-tcp-timeout-close-wait. */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { affinityRestoreCommands } from "./keep-session-affinity.js";
+import { affinityRestoreCommands } from "./keep-session-affinity.ts";
 
 it("affinityRestoreCommands() copies client entries only from its own table, and skips removed sets", () => {
   const set = (name: string, elements: string): string =>

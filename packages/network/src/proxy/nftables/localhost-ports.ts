@@ -5,9 +5,9 @@
  * machine's loopback addresses.
  */
 import { isLoopback } from "@sagong/api/meta";
-import type { RuleChange, ServiceProxy } from "../service-proxy.js";
-import type { ServiceRule } from "../service-rule.js";
-import type { ListenAddress } from "../userspace/listen-places.js";
+import type { RuleChange, ServiceProxy } from "../service-proxy.ts";
+import type { ServiceRule } from "../service-rule.ts";
+import type { ListenAddress } from "../userspace/listen-places.ts";
 
 /**
  * Whether the userspace proxy must listen on this address and port, because the kernel cannot serve

@@ -6,7 +6,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { isLoopback } from "@sagong/api/meta";
-import type { ServiceRule } from "../service-rule.js";
+import type { ServiceRule } from "../service-rule.ts";
 
 const execute = promisify(execFile);
 const SETTING = "net.ipv4.conf.all.route_localnet";

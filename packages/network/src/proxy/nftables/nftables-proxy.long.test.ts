@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { createLogger, type LogRecord } from "@sagong/base";
 import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { changeSettingRules, exampleRule, removalOf } from "../testing/rule-examples.js";
-import { serviceProxySuite } from "../testing/service-proxy-suite.js";
-import { userspaceProcess } from "../userspace/testing/userspace-process.js";
-import { LocalhostPortsProxy } from "./localhost-ports.js";
-import { NftablesProxy, type NftablesProxyOptions } from "./nftables-proxy.js";
+import { changeSettingRules, exampleRule, removalOf } from "../testing/rule-examples.ts";
+import { serviceProxySuite } from "../testing/service-proxy-suite.ts";
+import { userspaceProcess } from "../userspace/testing/userspace-process.ts";
+import { LocalhostPortsProxy } from "./localhost-ports.ts";
+import { NftablesProxy, type NftablesProxyOptions } from "./nftables-proxy.ts";
 
 const OPTIONS = {
   tableName: "sagong-test",

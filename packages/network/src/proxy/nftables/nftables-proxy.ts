@@ -11,16 +11,16 @@
  */
 import type { IpFamily } from "@sagong/api/meta";
 import { errorText, type Logger, TaskGroup, Mutex } from "@sagong/base";
-import { Nftables, NftablesError } from "../../nftables/nftables.js";
-import { DIALECTS } from "./ruleset/dialect.js";
-import { type TableOptions, tableText } from "./ruleset/table.js";
-import { TableState } from "./ruleset/table-state.js";
-import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.js";
-import type { ServiceRule } from "../service-rule.js";
-import { raiseCloseWaitTimeout } from "./close-wait-timeout.js";
-import { findLoopbackProblems } from "./loopback-faults.js";
-import { affinityRestoreCommands } from "./keep-session-affinity.js";
-import { UdpFlows } from "./udp-flows.js";
+import { Nftables, NftablesError } from "../../nftables/nftables.ts";
+import { DIALECTS } from "./ruleset/dialect.ts";
+import { type TableOptions, tableText } from "./ruleset/table.ts";
+import { TableState } from "./ruleset/table-state.ts";
+import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.ts";
+import type { ServiceRule } from "../service-rule.ts";
+import { raiseCloseWaitTimeout } from "./close-wait-timeout.ts";
+import { findLoopbackProblems } from "./loopback-faults.ts";
+import { affinityRestoreCommands } from "./keep-session-affinity.ts";
+import { UdpFlows } from "./udp-flows.ts";
 
 export interface NftablesProxyOptions extends Pick<TableOptions, "listsEndpoints"> {
   /** Name of the table. Each proxy on a machine needs its own. */

@@ -2,9 +2,9 @@ import type { IpFamily } from "@sagong/api/meta";
 import { createLogger, randomBelow, seededRandom } from "@sagong/base";
 import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { describe, expect, it } from "vitest";
-import { type Endpoint, ruleKey, type ServiceRule } from "../service-rule.js";
-import { exampleRule } from "../testing/rule-examples.js";
-import { NftablesProxy } from "./nftables-proxy.js";
+import { type Endpoint, ruleKey, type ServiceRule } from "../service-rule.ts";
+import { exampleRule } from "../testing/rule-examples.ts";
+import { NftablesProxy } from "./nftables-proxy.ts";
 
 /**
  * Seeds for the random histories. The histories run in parallel, because each change waits for one

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { exampleRule } from "../testing/rule-examples.js";
-import { liveTargetsOf, findStaleFlows } from "./udp-flows.js";
+import { exampleRule } from "../testing/rule-examples.ts";
+import { liveTargetsOf, findStaleFlows } from "./udp-flows.ts";
 
 const endpoint = (address: string): { address: string; port: number; isLocal: boolean } => ({
   address,

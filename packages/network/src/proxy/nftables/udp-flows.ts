@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import type { IpFamily } from "@sagong/api/meta";
 import { errorText, hasCode, type Logger, TaskGroup } from "@sagong/base";
 import { envWithToolPath } from "@sagong/base/real";
-import type { ServiceRule } from "../service-rule.js";
+import type { ServiceRule } from "../service-rule.ts";
 
 const execute = promisify(execFile);
 /**

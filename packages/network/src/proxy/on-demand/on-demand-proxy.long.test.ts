@@ -1,10 +1,10 @@
 import { fileURLToPath } from "node:url";
 import { canCreateNetworkNamespaces } from "@sagong/base/testing";
 import { describe, expect, it } from "vitest";
-import { proxyProcess } from "../testing/proxy-process.js";
-import { changeSettingRules, exampleRule } from "../testing/rule-examples.js";
-import { NODE, OUTSIDE, POD_RANGES, ServiceNetwork } from "../testing/service-network.js";
-import { isClientAllowed } from "./on-demand-proxy.js";
+import { proxyProcess } from "../testing/proxy-process.ts";
+import { changeSettingRules, exampleRule } from "../testing/rule-examples.ts";
+import { NODE, OUTSIDE, POD_RANGES, ServiceNetwork } from "../testing/service-network.ts";
+import { isClientAllowed } from "./on-demand-proxy.ts";
 
 const CLUSTER_IP = "10.96.0.10";
 const TIMEOUT_MS = 120_000;

@@ -6,14 +6,14 @@
  */
 import { ipFamilyOf } from "@sagong/api/meta";
 import { errorText } from "@sagong/base";
-import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.js";
-import type { ServiceRule } from "../service-rule.js";
-import { Connections } from "../userspace/connections.js";
-import { EndpointPicker } from "../userspace/endpoint-choice.js";
-import type { ChosenEndpoints } from "../userspace/front.js";
-import { isLocalClient, isInRanges } from "../userspace/listen-places.js";
-import { openTcpFrontend, type TcpFrontend } from "../userspace/tcp-front.js";
-import type { UserspaceProxyDependencies } from "../userspace/userspace-proxy.js";
+import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.ts";
+import type { ServiceRule } from "../service-rule.ts";
+import { Connections } from "../userspace/connections.ts";
+import { EndpointPicker } from "../userspace/endpoint-choice.ts";
+import type { ChosenEndpoints } from "../userspace/front.ts";
+import { isLocalClient, isInRanges } from "../userspace/listen-places.ts";
+import { openTcpFrontend, type TcpFrontend } from "../userspace/tcp-front.ts";
+import type { UserspaceProxyDependencies } from "../userspace/userspace-proxy.ts";
 
 interface Gate {
   rule: ServiceRule;

@@ -9,7 +9,7 @@ import { SERVICE_IN_USE, USE_REPORT_MS } from "@sagong/api/extensions";
 import type { Event, Service } from "@sagong/api/gen/core-v1";
 import { errorText, TaskGroup, type Timer } from "@sagong/base";
 import { type ControllerContext, referenceTo } from "@sagong/client/controller";
-import type { OnDemandTraffic } from "../on-demand-traffic.js";
+import type { OnDemandTraffic } from "../on-demand-traffic.ts";
 
 export interface UsageReporterParts {
   readonly nodeName: string;

@@ -1,7 +1,7 @@
 /** Collects all endpoints of a service port from its EndpointSlices, before any are selected. */
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { type IpFamily, ipFamilyOf, ipText, parseIp } from "@sagong/api/meta";
-import type { Endpoint, Protocol } from "../service-rule.js";
+import type { Endpoint, Protocol } from "../service-rule.ts";
 
 export interface EndpointCandidate extends Endpoint {
   readonly isReady: boolean;

@@ -1,6 +1,6 @@
 import { ON_DEMAND } from "@sagong/api/extensions";
 import { expect, it } from "vitest";
-import { onDemandEndpoint } from "./on-demand-endpoint.js";
+import { onDemandEndpoint } from "./on-demand-endpoint.ts";
 
 it("onDemandEndpoint() returns the service's address if its workload can scale to zero", () => {
   const spec = { clusterIP: "10.96.0.10" };

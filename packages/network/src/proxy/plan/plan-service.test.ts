@@ -2,7 +2,7 @@ import { ALL_PORTS, ON_DEMAND } from "@sagong/api/extensions";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { Endpoint, EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { describe, expect, it } from "vitest";
-import { planService, type ProxyNode } from "./plan-service.js";
+import { planService, type ProxyNode } from "./plan-service.ts";
 
 const NODE: ProxyNode = { nodes: ["n1", "n0"], zones: ["z1"], addresses: ["192.0.2.1"] };
 

@@ -21,9 +21,9 @@ import {
   rangeHolds,
   rangeText,
 } from "@sagong/api/meta";
-import type { Protocol, ServiceRule } from "../service-rule.js";
-import { candidatesOf, canonicalIp } from "./candidate.js";
-import { endpointsByPolicy, type NodeTopology } from "./traffic-policy.js";
+import type { Protocol, ServiceRule } from "../service-rule.ts";
+import { candidatesOf, canonicalIp } from "./candidate.ts";
+import { endpointsByPolicy, type NodeTopology } from "./traffic-policy.ts";
 
 export interface ProxyNode extends NodeTopology {
   readonly addresses: readonly string[];

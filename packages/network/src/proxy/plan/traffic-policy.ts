@@ -3,8 +3,8 @@
  * `internalTrafficPolicy`, `externalTrafficPolicy` and the topology hints. Pure.
  */
 import { isExternallyReachable, type ServiceSpec } from "@sagong/api/kinds";
-import type { Endpoint, ServiceRule } from "../service-rule.js";
-import type { EndpointCandidate } from "./candidate.js";
+import type { Endpoint, ServiceRule } from "../service-rule.ts";
+import type { EndpointCandidate } from "./candidate.ts";
 
 /** The location of this machine. One machine may run several nodes. */
 export interface NodeTopology {

@@ -1,6 +1,6 @@
 /** Reads the socket tables of a network namespace in Linux. */
 import { readFile } from "node:fs/promises";
-import { parseConnections, parseSocketTable, type ListeningSocket } from "./socket-table.js";
+import { parseConnections, parseSocketTable, type ListeningSocket } from "./socket-table.ts";
 
 /**
  * Returns the listening sockets in the network namespace of the process given as `of`. Empty if the

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { findAcceptingSockets, parseConnections, parseSocketTable } from "./socket-table.js";
+import { findAcceptingSockets, parseConnections, parseSocketTable } from "./socket-table.ts";
 
 const HEAD = "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid\n";
 const row = (local: string, state: string, inode: number): string =>

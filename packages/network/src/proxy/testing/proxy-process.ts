@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { canCreateNetworkNamespaces, type NetworkNamespace } from "@sagong/base/testing";
 import { afterAll, beforeAll } from "vitest";
-import { emitProgram } from "../../testing/emitted-program.js";
-import { RemoteProxy } from "./remote-proxy.js";
+import { emitProgram } from "../../testing/emitted-program.ts";
+import { RemoteProxy } from "./remote-proxy.ts";
 
 /** `entry`: path of the program's source. */
 export function proxyProcess(

@@ -7,8 +7,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import type { NetworkNamespace } from "@sagong/base/testing";
-import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.js";
-import type { ServiceRule } from "../service-rule.js";
+import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.ts";
+import type { ServiceRule } from "../service-rule.ts";
 
 interface Change {
   readonly set: readonly (readonly [string, ServiceRule])[];

@@ -1,7 +1,7 @@
 /** Creates rules for tests. Tests only specify the fields that matter to them. */
-import type { NodeNetwork, RuleChange } from "../service-proxy.js";
-import { type Endpoint, ruleKey, type ServiceRule } from "../service-rule.js";
-import { NODE, POD_RANGES } from "./service-network.js";
+import type { NodeNetwork, RuleChange } from "../service-proxy.ts";
+import { type Endpoint, ruleKey, type ServiceRule } from "../service-rule.ts";
+import { NODE, POD_RANGES } from "./service-network.ts";
 
 const NODE_NETWORK: NodeNetwork = { addresses: Object.values(NODE), podRanges: POD_RANGES };
 

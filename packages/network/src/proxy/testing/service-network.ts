@@ -6,7 +6,7 @@
  * Alternatively a single node whose pods are processes with loopback addresses.
  */
 import { NetworkNamespace } from "@sagong/base/testing";
-import { NetworkPeer } from "./network-peer.js";
+import { NetworkPeer } from "./network-peer.ts";
 
 export type PodKind = "pods with addresses of their own" | "pods on loopback";
 

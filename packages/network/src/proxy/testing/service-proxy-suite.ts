@@ -6,11 +6,11 @@
 import type { IpFamily } from "@sagong/api/meta";
 import { canCreateNetworkNamespaces, type NetworkNamespace } from "@sagong/base/testing";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import type { ServiceProxy } from "../service-proxy.js";
-import { type Endpoint, ruleKey, type ServiceRule } from "../service-rule.js";
-import type { Answer, NetworkPeer, Target } from "./network-peer.js";
-import { changeSettingRules, exampleRule, removalOf } from "./rule-examples.js";
-import { OUTSIDE, type Pod, type PodKind, ServiceNetwork } from "./service-network.js";
+import type { ServiceProxy } from "../service-proxy.ts";
+import { type Endpoint, ruleKey, type ServiceRule } from "../service-rule.ts";
+import type { Answer, NetworkPeer, Target } from "./network-peer.ts";
+import { changeSettingRules, exampleRule, removalOf } from "./rule-examples.ts";
+import { OUTSIDE, type Pod, type PodKind, ServiceNetwork } from "./service-network.ts";
 
 export interface ServiceProxyFixture {
   /** Opens a proxy in this network. Each call returns a new proxy, as after a restart. */

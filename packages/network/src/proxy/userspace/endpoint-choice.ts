@@ -4,8 +4,8 @@
  * this (../nftables/ruleset/rule-chains.ts).
  */
 import { type Clock, type Random, randomBelow } from "@sagong/base";
-import { type Endpoint, endpointKey, type ServiceRule } from "../service-rule.js";
-import type { ChosenEndpoints } from "./front.js";
+import { type Endpoint, endpointKey, type ServiceRule } from "../service-rule.ts";
+import type { ChosenEndpoints } from "./front.ts";
 
 /** Maximum number of remembered clients per service port. The oldest ones are dropped first. */
 const MAX_CLIENTS = 10_000;

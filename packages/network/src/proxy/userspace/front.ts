@@ -1,9 +1,9 @@
 /** A listening address of a service port, and its dependencies. */
 import type { Socket } from "node:net";
 import type { Clock } from "@sagong/base";
-import type { TrackedConnection } from "../on-demand-traffic.js";
-import type { Endpoint } from "../service-rule.js";
-import type { Connections } from "./connections.js";
+import type { TrackedConnection } from "../on-demand-traffic.ts";
+import type { Endpoint } from "../service-rule.ts";
+import type { Connections } from "./connections.ts";
 
 export interface Frontend {
   /** Drops UDP flows whose endpoint is no longer allowed. Called when the rule has changed. */

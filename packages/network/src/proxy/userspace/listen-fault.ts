@@ -4,7 +4,7 @@
 import { MESSAGE_PARTS } from "@sagong/api";
 import { errorText, hasCode } from "@sagong/base";
 import { PLATFORM } from "@sagong/base/real";
-import type { ListenAddress } from "./listen-places.js";
+import type { ListenAddress } from "./listen-places.ts";
 
 const PRIVILEGED_PORTS = 1_024;
 /** Suggested value for ip_unprivileged_port_start, which allows DNS and all common service ports. */

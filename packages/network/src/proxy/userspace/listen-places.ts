@@ -10,8 +10,8 @@ import {
   parseRange,
   rangeHolds,
 } from "@sagong/api/meta";
-import type { NodeNetwork } from "../service-proxy.js";
-import type { Endpoint, ServiceRule } from "../service-rule.js";
+import type { NodeNetwork } from "../service-proxy.ts";
+import type { Endpoint, ServiceRule } from "../service-rule.ts";
 
 export interface ListenAddress {
   readonly protocol: "TCP" | "UDP";

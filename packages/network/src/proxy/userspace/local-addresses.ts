@@ -6,8 +6,8 @@
  */
 import { parseIp, parseRange, rangeHolds } from "@sagong/api/meta";
 import { errorText, type Logger } from "@sagong/base";
-import { runTool } from "../../nftables/run-tool.js";
-import type { ServiceRule } from "../service-rule.js";
+import { runTool } from "../../nftables/run-tool.ts";
+import type { ServiceRule } from "../service-rule.ts";
 
 export interface LocalAddressesOptions {
   /** Only addresses in these ranges may be added. Other addresses may belong to another machine. */

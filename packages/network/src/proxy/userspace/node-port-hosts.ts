@@ -1,7 +1,7 @@
 /** Addresses of this machine on which node ports listen (kube-proxy's --nodeport-addresses). */
 import { networkInterfaces } from "node:os";
-import type { NodeNetwork } from "../service-proxy.js";
-import { isInRanges } from "./listen-places.js";
+import type { NodeNetwork } from "../service-proxy.ts";
+import { isInRanges } from "./listen-places.ts";
 
 /** All addresses of the machine, the node's own ones, or those within the given ranges. */
 export type NodePortAddresses = "all" | "primary" | readonly string[];

@@ -5,10 +5,10 @@
  * addresses also answers at the service's address, so the proxy does not listen there.
  */
 import { IS_LINUX } from "@sagong/base/real";
-import { readConnections, readSockets } from "../sockets/read-sockets.js";
-import { findAcceptingSockets, type ListeningSocket } from "../sockets/socket-table.js";
-import type { ServiceRule } from "../service-rule.js";
-import type { ListenAddress } from "./listen-places.js";
+import { readConnections, readSockets } from "../sockets/read-sockets.ts";
+import { findAcceptingSockets, type ListeningSocket } from "../sockets/socket-table.ts";
+import type { ServiceRule } from "../service-rule.ts";
+import type { ListenAddress } from "./listen-places.ts";
 
 const EVERYWHERE: readonly string[] = ["0.0.0.0", "::"];
 

@@ -5,9 +5,9 @@
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
-import type { Endpoint } from "../service-rule.js";
-import type { ChosenEndpoints, Frontend, FrontendDependencies } from "./front.js";
-import type { ListenAddress } from "./listen-places.js";
+import type { Endpoint } from "../service-rule.ts";
+import type { ChosenEndpoints, Frontend, FrontendDependencies } from "./front.ts";
+import type { ListenAddress } from "./listen-places.ts";
 
 /**
  * Timeout of a connection attempt. A closed port refuses immediately, but a missing host does not

@@ -6,9 +6,9 @@ import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { type IpFamily, ipFamilyOf } from "@sagong/api/meta";
 import type { Timer } from "@sagong/base";
-import { type Endpoint, endpointKey } from "../service-rule.js";
-import type { ChosenEndpoints, Frontend, FrontendDependencies } from "./front.js";
-import type { ListenAddress } from "./listen-places.js";
+import { type Endpoint, endpointKey } from "../service-rule.ts";
+import type { ChosenEndpoints, Frontend, FrontendDependencies } from "./front.ts";
+import type { ListenAddress } from "./listen-places.ts";
 
 /** Idle time after which a flow ends: the same as the kernel's nf_conntrack_udp_timeout_stream. */
 const IDLE_MS = 120_000;

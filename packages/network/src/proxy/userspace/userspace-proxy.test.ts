@@ -4,9 +4,9 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { seededRandom, silentLogger } from "@sagong/base";
 import { IS_LINUX, realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { OnDemandTraffic } from "../on-demand-traffic.js";
-import { type Endpoint, ruleKey, type ServiceRule } from "../service-rule.js";
-import { UserspaceProxy } from "./userspace-proxy.js";
+import { OnDemandTraffic } from "../on-demand-traffic.ts";
+import { type Endpoint, ruleKey, type ServiceRule } from "../service-rule.ts";
+import { UserspaceProxy } from "./userspace-proxy.ts";
 
 /**
  * Returns a loopback address that only this process uses, so that no other process can take a port

@@ -17,24 +17,24 @@ import {
   Backoff,
   type BackoffPolicy,
 } from "@sagong/base";
-import type { OnDemandTraffic } from "../on-demand-traffic.js";
-import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.js";
-import type { ServiceRule } from "../service-rule.js";
-import { Connections } from "./connections.js";
-import { EndpointPicker } from "./endpoint-choice.js";
-import type { ChosenEndpoints, Frontend } from "./front.js";
-import { describeListenError } from "./listen-fault.js";
+import type { OnDemandTraffic } from "../on-demand-traffic.ts";
+import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.ts";
+import type { ServiceRule } from "../service-rule.ts";
+import { Connections } from "./connections.ts";
+import { EndpointPicker } from "./endpoint-choice.ts";
+import type { ChosenEndpoints, Frontend } from "./front.ts";
+import { describeListenError } from "./listen-fault.ts";
 import {
   endpointsFor,
   type ListenAddress,
   listenAddressKey,
   listenAddressesOf,
-} from "./listen-places.js";
-import { LocalAddresses } from "./local-addresses.js";
-import { hostsOfNodePorts, type NodePortAddresses } from "./node-port-hosts.js";
-import { type PodClaim, SocketSnapshot } from "./pod-port-conflicts.js";
-import { openTcpFrontend } from "./tcp-front.js";
-import { openUdpFrontend } from "./udp-front.js";
+} from "./listen-places.ts";
+import { LocalAddresses } from "./local-addresses.ts";
+import { hostsOfNodePorts, type NodePortAddresses } from "./node-port-hosts.ts";
+import { type PodClaim, SocketSnapshot } from "./pod-port-conflicts.ts";
+import { openTcpFrontend } from "./tcp-front.ts";
+import { openUdpFrontend } from "./udp-front.ts";
 
 /**
  * Delay between attempts to open an address. Short at first, because a pod may just be starting.

@@ -1,5 +1,5 @@
-import { serviceProxySuite } from "../testing/service-proxy-suite.js";
-import { userspaceProcess } from "./testing/userspace-process.js";
+import { serviceProxySuite } from "../testing/service-proxy-suite.ts";
+import { userspaceProcess } from "./testing/userspace-process.ts";
 
 const start = userspaceProcess("all places");
 

@@ -7,9 +7,9 @@ import { BACKUP, BACKUP_PAUSE, parseBackupSettings } from "@sagong/api/extension
 import { localVolume } from "@sagong/api/types";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { ClaimBackups, type ClaimBackupsDependencies } from "./claim-backups.js";
-import { ClaimRepository } from "./claim-repository.js";
-import { VolumeBackups, type VolumeBackupsDependencies } from "./volume-backups.js";
+import { ClaimBackups, type ClaimBackupsDependencies } from "./claim-backups.ts";
+import { ClaimRepository } from "./claim-repository.ts";
+import { VolumeBackups, type VolumeBackupsDependencies } from "./volume-backups.ts";
 
 const KEY = { namespace: "shop", name: "data" };
 const USER = {

@@ -38,17 +38,17 @@ import { backoffMs, type BackoffPolicy, errorText } from "@sagong/base";
 import { syncFolder } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
 import { type EventRecorder, referenceTo, writeStatus } from "@sagong/client/controller";
-import { pendingDumpPath } from "../pod/volumes/pending-dump.js";
-import { checkVolumeFiles, folderIdentity } from "../pod/volumes/volume-files.js";
-import { ownVolumeFolder } from "../storage/volume-folder.js";
-import type { ClaimRepository } from "./claim-repository.js";
-import { runHook } from "./run-hook.js";
+import { pendingDumpPath } from "../pod/volumes/pending-dump.ts";
+import { checkVolumeFiles, folderIdentity } from "../pod/volumes/volume-files.ts";
+import { ownVolumeFolder } from "../storage/volume-folder.ts";
+import type { ClaimRepository } from "./claim-repository.ts";
+import { runHook } from "./run-hook.ts";
 import {
   BusyVolumeError,
   type ClaimUser,
   type SaveDependencies,
   saveVolume,
-} from "./save-volume.js";
+} from "./save-volume.ts";
 
 export interface ClaimBackupsDependencies extends SaveDependencies {
   readonly nodeName: string;

@@ -8,14 +8,14 @@ import { BACKUP_FOLDERS } from "@sagong/api/extensions";
 import { errorText, quoteIfNeeded } from "@sagong/base";
 import type { BackupSnapshot } from "@sagong/client/agent";
 import type { RequestLimit } from "@sagong/client/controller";
-import { summarizeOutput } from "./output-tail.js";
+import { summarizeOutput } from "./output-tail.ts";
 import {
   repositoryAddress,
   type ResticCall,
   type ResticPlace,
   type ResticResult,
   runRestic,
-} from "./run-restic.js";
+} from "./run-restic.ts";
 
 export interface RepositoryPlace extends ResticPlace {
   readonly nodeName: string;

@@ -11,11 +11,11 @@ import { timeText } from "@sagong/api/meta";
 import { IS_LINUX, removeTree, removeTreeSync, syncFolder } from "@sagong/base/real";
 import type { BackupResults } from "@sagong/client/agent";
 import { runTool } from "@sagong/network/nftables";
-import { pendingDumpPath } from "../pod/volumes/pending-dump.js";
-import { checkVolumeFiles, forgetVolumeFiles } from "../pod/volumes/volume-files.js";
-import { makeVolumeFolder } from "../storage/volume-folder.js";
-import { type ClaimRepository, DUMP_SUFFIX } from "./claim-repository.js";
-import { SCRATCH_PREFIX } from "./run-restic.js";
+import { pendingDumpPath } from "../pod/volumes/pending-dump.ts";
+import { checkVolumeFiles, forgetVolumeFiles } from "../pod/volumes/volume-files.ts";
+import { makeVolumeFolder } from "../storage/volume-folder.ts";
+import { type ClaimRepository, DUMP_SUFFIX } from "./claim-repository.ts";
+import { SCRATCH_PREFIX } from "./run-restic.ts";
 
 export interface RestoreChoice {
   /** The volume's folder. It need not exist. */

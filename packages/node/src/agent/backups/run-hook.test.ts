@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { VirtualClock } from "@sagong/base";
 import { expect, it, onTestFinished } from "vitest";
-import { type HookCall, type HookDependencies, runHook } from "./run-hook.js";
+import { type HookCall, type HookDependencies, runHook } from "./run-hook.ts";
 
 type ExecRequest = Parameters<HookDependencies["runtime"]["exec"]>[1];
 

@@ -4,8 +4,8 @@ import { pipeline } from "node:stream/promises";
 import { parseBackupHook, withPipefail } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock } from "@sagong/base";
-import type { ContainerRuntime } from "../runtime/runtime.js";
-import { OutputTail } from "./output-tail.js";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
+import { OutputTail } from "./output-tail.ts";
 
 export interface HookCall {
   readonly pod: Pod;

@@ -11,8 +11,8 @@ import { basename, join, resolve } from "node:path";
 import type { BackupSettings } from "@sagong/api/extensions";
 import type { Clock } from "@sagong/base";
 import { removeTreeSync } from "@sagong/base/real";
-import { SYSTEM_CALLS } from "../runtime/oci/monitor/system-calls.js";
-import { OutputTail, summarizeOutput } from "./output-tail.js";
+import { SYSTEM_CALLS } from "../runtime/oci/monitor/system-calls.ts";
+import { OutputTail, summarizeOutput } from "./output-tail.ts";
 
 export interface ResticPlace {
   readonly settings: BackupSettings;

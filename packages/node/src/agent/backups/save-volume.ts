@@ -13,11 +13,11 @@ import { errorText } from "@sagong/base";
 import { IS_LINUX } from "@sagong/base/real";
 import { startDeadline } from "@sagong/client/objects";
 import { runTool } from "@sagong/network/nftables";
-import { folderIdentity } from "../pod/volumes/volume-files.js";
-import { type ClaimRepository, DUMP_SUFFIX, type NewSnapshot } from "./claim-repository.js";
-import { pausePods } from "./pause-pods.js";
-import { type HookDependencies, runHook } from "./run-hook.js";
-import { SCRATCH_PREFIX } from "./run-restic.js";
+import { folderIdentity } from "../pod/volumes/volume-files.ts";
+import { type ClaimRepository, DUMP_SUFFIX, type NewSnapshot } from "./claim-repository.ts";
+import { pausePods } from "./pause-pods.ts";
+import { type HookDependencies, runHook } from "./run-hook.ts";
+import { SCRATCH_PREFIX } from "./run-restic.ts";
 
 /** A claim that is backed up, and the pod that asks for it. */
 export interface ClaimUser extends SavedClaim {

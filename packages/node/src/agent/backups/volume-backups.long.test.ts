@@ -35,8 +35,8 @@ import { LOCAL_PROVISIONER } from "@sagong/api/types";
 import { realClock } from "@sagong/base/real";
 import { type AgentCluster, eventually, openAgentCluster } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ClaimRepository } from "./claim-repository.js";
-import { commitRestore, stageRestore } from "./restore-volume.js";
+import { ClaimRepository } from "./claim-repository.ts";
+import { commitRestore, stageRestore } from "./restore-volume.ts";
 
 const canRun = process.getuid?.() === 0 && spawnSync("restic", ["version"]).status === 0;
 if (!canRun && process.env["CI"] === "true") throw new Error("needs restic and root");

@@ -19,13 +19,13 @@ import { removeTreeSync } from "@sagong/base/real";
 import type { BackupRequest, BackupResults } from "@sagong/client/agent";
 import { RequestLimit, WorkQueue } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
-import type { NodeAgentOptions } from "../agent-options.js";
-import { volumeFolder } from "../storage/volume-folder.js";
-import { ClaimBackups, type ClaimBackupsDependencies } from "./claim-backups.js";
-import { ClaimRepository, DUMP_SUFFIX } from "./claim-repository.js";
-import { commitRestore, stageRestore, startEmpty } from "./restore-volume.js";
-import { SCRATCH_PREFIX } from "./run-restic.js";
-import type { ClaimUser } from "./save-volume.js";
+import type { NodeAgentOptions } from "../agent-options.ts";
+import { volumeFolder } from "../storage/volume-folder.ts";
+import { ClaimBackups, type ClaimBackupsDependencies } from "./claim-backups.ts";
+import { ClaimRepository, DUMP_SUFFIX } from "./claim-repository.ts";
+import { commitRestore, stageRestore, startEmpty } from "./restore-volume.ts";
+import { SCRATCH_PREFIX } from "./run-restic.ts";
+import type { ClaimUser } from "./save-volume.ts";
 
 export interface VolumeBackupsDependencies extends Pick<
   ClaimBackupsDependencies,

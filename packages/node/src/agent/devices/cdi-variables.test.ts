@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { cdiVariables } from "./cdi-variables.js";
+import { cdiVariables } from "./cdi-variables.ts";
 
 describe("cdiVariables()", () => {
   let root: string;

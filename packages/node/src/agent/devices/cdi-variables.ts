@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseKubernetesYaml } from "@sagong/api/codec";
 import { errorText } from "@sagong/base";
-import { RuntimeError } from "../runtime/runtime.js";
+import { RuntimeError } from "../runtime/runtime.ts";
 
 /** CDI's default folders. Later folders take precedence. */
 export const CDI_FOLDERS: readonly string[] = ["/etc/cdi", "/var/run/cdi"];

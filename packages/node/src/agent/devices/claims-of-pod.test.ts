@@ -4,7 +4,7 @@ import { consumerOf } from "@sagong/api/types";
 import { VirtualClock } from "@sagong/base";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { claimsWithDevices } from "./claims-of-pod.js";
+import { claimsWithDevices } from "./claims-of-pod.ts";
 
 let cluster: MemoryCluster;
 beforeEach(async () => {

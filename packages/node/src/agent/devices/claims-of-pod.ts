@@ -4,7 +4,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ResourceClaim } from "@sagong/api/gen/resource-v1";
 import { claimEntriesOf, claimNameOf, claimsOfPod, isReservedFor } from "@sagong/api/types";
 import type { ObjectClient } from "@sagong/client";
-import { DeviceError } from "../pod/volumes/volume-context.js";
+import { DeviceError } from "../pod/volumes/volume-context.ts";
 
 export interface UsedClaim {
   /** Name of the claim in the pod's specification. */

@@ -23,9 +23,9 @@ import {
   type RpcServer,
   StatusCode,
 } from "@sagong/rpc";
-import { DeviceError } from "../pod/volumes/volume-context.js";
-import { pluginChannel } from "../runtime/plugin-channel.js";
-import type { Allocation, DeviceRecords } from "./device-records.js";
+import { DeviceError } from "../pod/volumes/volume-context.ts";
+import { pluginChannel } from "../runtime/plugin-channel.ts";
+import type { Allocation, DeviceRecords } from "./device-records.ts";
 
 export interface DevicePluginsDependencies {
   readonly logger: Logger;

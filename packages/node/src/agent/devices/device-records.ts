@@ -2,7 +2,7 @@
  * A file that records which devices are allocated to this node's pods. After a restart, the agent
  * uses it to release unused devices and to avoid allocating a device twice.
  */
-import { readRecordFile, writeRecordFile } from "../record-file.js";
+import { readRecordFile, writeRecordFile } from "../record-file.ts";
 
 export interface PreparedDevice {
   /** The claim's requests that use this device. Empty means all requests. */

@@ -6,8 +6,8 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { DeviceRecords } from "./device-records.js";
-import { DraDrivers } from "./dra-drivers.js";
+import { DeviceRecords } from "./device-records.ts";
+import { DraDrivers } from "./dra-drivers.ts";
 
 describe("DraDrivers", () => {
   const clock = new VirtualClock();

@@ -13,10 +13,10 @@ import type { ResourceSlice } from "@sagong/api/gen/resource-v1";
 import { type Clock, errorText, KeyMutex, type Logger, TaskGroup, type Timer } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { type Channel, RpcError } from "@sagong/rpc";
-import { DeviceError } from "../pod/volumes/volume-context.js";
-import { pluginChannel } from "../runtime/plugin-channel.js";
-import type { UsedClaim } from "./claims-of-pod.js";
-import type { DeviceRecords, PreparedClaim, PreparedDevice } from "./device-records.js";
+import { DeviceError } from "../pod/volumes/volume-context.ts";
+import { pluginChannel } from "../runtime/plugin-channel.ts";
+import type { UsedClaim } from "./claims-of-pod.ts";
+import type { DeviceRecords, PreparedClaim, PreparedDevice } from "./device-records.ts";
 
 export interface DraDriversDependencies {
   readonly client: ObjectClient;

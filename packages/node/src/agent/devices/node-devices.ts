@@ -11,12 +11,12 @@ import type { PluginInfo } from "@sagong/api/gen/grpc/plugin-registration";
 import { claimEntriesOf, EXTENDED_RESOURCES_ENTRY } from "@sagong/api/types";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import { CDI_FOLDERS, cdiVariables } from "./cdi-variables.js";
-import { claimsWithDevices } from "./claims-of-pod.js";
-import { DevicePlugins, type PluginResource } from "./device-plugins.js";
-import { DeviceRecords } from "./device-records.js";
-import { DraDrivers } from "./dra-drivers.js";
-import { PluginWatcher } from "./plugin-watcher.js";
+import { CDI_FOLDERS, cdiVariables } from "./cdi-variables.ts";
+import { claimsWithDevices } from "./claims-of-pod.ts";
+import { DevicePlugins, type PluginResource } from "./device-plugins.ts";
+import { DeviceRecords } from "./device-records.ts";
+import { DraDrivers } from "./dra-drivers.ts";
+import { PluginWatcher } from "./plugin-watcher.ts";
 
 export interface NodeDevicesOptions {
   readonly nodeName: string;

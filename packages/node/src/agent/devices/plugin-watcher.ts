@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { type PluginInfo, RegistrationService } from "@sagong/api/gen/grpc/plugin-registration";
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
 import type { Channel } from "@sagong/rpc";
-import { ifExistsSync } from "../../if-exists.js";
-import { pluginChannel } from "../runtime/plugin-channel.js";
+import { ifExistsSync } from "../../if-exists.ts";
+import { pluginChannel } from "../runtime/plugin-channel.ts";
 
 export interface PluginWatcherDependencies {
   readonly clock: Clock;

@@ -5,7 +5,7 @@ import { type Clock, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { KEPT_RUN_BYTES, type RunIdentity } from "@sagong/client/agent";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { type KeptLogOptions, KeptLogs } from "./kept-logs.js";
+import { type KeptLogOptions, KeptLogs } from "./kept-logs.ts";
 
 const MEBI = 2 ** 20;
 const HOUR_MS = 3_600_000;

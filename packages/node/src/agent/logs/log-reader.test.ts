@@ -10,8 +10,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { type LogQuery, parseLogQuery } from "./log-query.js";
-import { readLog } from "./log-reader.js";
+import { type LogQuery, parseLogQuery } from "./log-query.ts";
+import { readLog } from "./log-reader.ts";
 
 let path: string;
 let running: boolean;

@@ -4,9 +4,9 @@
  * from the end.
  */
 import { type Clock, sleep } from "@sagong/base";
-import { type LogFile, openLogFiles, openNext, openOldest } from "./open-log-files.js";
-import { type LogQuery, parseCriLine, renderLine, matchesLogQuery } from "./log-query.js";
-import { type Position, recordsBackwards, recordsFrom } from "./log-records.js";
+import { type LogFile, openLogFiles, openNext, openOldest } from "./open-log-files.ts";
+import { type LogQuery, parseCriLine, renderLine, matchesLogQuery } from "./log-query.ts";
+import { type Position, recordsBackwards, recordsFrom } from "./log-records.ts";
 
 export interface LogSource {
   readonly path: string;

@@ -5,7 +5,7 @@ import {
   loadBridgeFilterWithoutRoot,
   enableBridgeFilter,
   requireBridgeFilter,
-} from "./bridged-packets.js";
+} from "./bridged-packets.ts";
 
 const folder = mkdtempSync(`${tmpdir()}/bridged-packets-`);
 afterEach(() => rmSync(folder, { recursive: true, force: true }));

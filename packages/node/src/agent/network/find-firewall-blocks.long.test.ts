@@ -1,6 +1,6 @@
 import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { findFirewallBlocks, type FirewallBlock } from "./find-firewall-blocks.js";
+import { findFirewallBlocks, type FirewallBlock } from "./find-firewall-blocks.ts";
 
 const nft = (hook: string, rules: string, more = ""): string =>
   `nft 'table inet mine { ${more} chain gate { type filter hook ${hook} priority 0; ${rules}; }; }'`;

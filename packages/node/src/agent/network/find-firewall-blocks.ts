@@ -4,11 +4,11 @@
  * through.
  */
 import { quoteIfNeeded } from "@sagong/base";
-import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
-import { type NamespacePrefix, listIptables, runInNamespace } from "./machine-firewall.js";
-import { parseIptables, parseNftTable } from "./parse-firewall.js";
-import { BRIDGES, EXPECTED } from "./plan-firewall.js";
-import { type FirewallChain, type PodPacket, tracePacket } from "./trace-packet.js";
+import { BRIDGE_PREFIX } from "../runtime/network/cni-network.ts";
+import { type NamespacePrefix, listIptables, runInNamespace } from "./machine-firewall.ts";
+import { parseIptables, parseNftTable } from "./parse-firewall.ts";
+import { BRIDGES, EXPECTED } from "./plan-firewall.ts";
+import { type FirewallChain, type PodPacket, tracePacket } from "./trace-packet.ts";
 
 export interface FirewallBlock {
   readonly cause: string;

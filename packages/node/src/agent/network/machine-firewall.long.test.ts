@@ -1,8 +1,8 @@
 import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { findFirewallBlocks } from "./find-firewall-blocks.js";
-import { openFirewall } from "./machine-firewall.js";
-import type { PodTraffic } from "./plan-firewall.js";
+import { findFirewallBlocks } from "./find-firewall-blocks.ts";
+import { openFirewall } from "./machine-firewall.ts";
+import type { PodTraffic } from "./plan-firewall.ts";
 
 describe.skipIf(!canCreateNetworkNamespaces())("the firewall of a network namespace", () => {
   let network: NetworkNamespace;

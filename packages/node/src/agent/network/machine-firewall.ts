@@ -1,7 +1,7 @@
 /** Lets the traffic of pods through the machine's firewall. */
 import { findExecutable, toolFolders } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
-import { CHAINS, type FirewallRequirements, planFirewall } from "./plan-firewall.js";
+import { CHAINS, type FirewallRequirements, planFirewall } from "./plan-firewall.ts";
 
 /** Command prefix that enters another network namespace. */
 export type NamespacePrefix = readonly string[];

@@ -1,7 +1,7 @@
 /** Reads this machine's network interfaces, and chooses MTUs from them. */
 import { runTool } from "@sagong/network/nftables";
-import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
-import { readProc } from "../runtime/proc-files.js";
+import { BRIDGE_PREFIX } from "../runtime/network/cni-network.ts";
+import { readProc } from "../runtime/proc-files.ts";
 
 /** An entry of `ip -json address`. */
 export interface MachineLink {

@@ -6,10 +6,10 @@ import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { VXLAN_PORT } from "@sagong/api/extensions";
 import { runTool } from "@sagong/network/nftables";
-import { readRecordFile, writeRecordFile } from "../record-file.js";
-import { listLinks, whyIpv6Unavailable } from "./machine-links.js";
-import type { PodRoute, Reachability } from "./plan-routes.js";
-import { TUNNEL_MARK } from "./tunnel-rules.js";
+import { readRecordFile, writeRecordFile } from "../record-file.ts";
+import { listLinks, whyIpv6Unavailable } from "./machine-links.ts";
+import type { PodRoute, Reachability } from "./plan-routes.ts";
+import { TUNNEL_MARK } from "./tunnel-rules.ts";
 
 /**
  * Tunnel device, shared by all agents of a machine: the kernel allows only one tunnel with a given

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { masqueradeRules } from "./masquerade.js";
+import { masqueradeRules } from "./masquerade.ts";
 
 describe("masqueradeRules()", () => {
   it("masquerades pod traffic that leaves the cluster, per IP family", () => {

@@ -8,9 +8,9 @@ import { delay, errorText, type Logger } from "@sagong/base";
 import type { ComponentDependencies } from "@sagong/client/controller";
 import { type RunningNetworkPolicies, startNetworkPolicies } from "@sagong/network/network-policy";
 import { Nftables } from "@sagong/network/nftables";
-import type { PodSandboxConfig } from "../runtime/model/pod-sandbox.js";
-import type { ContainerRuntime } from "../runtime/runtime.js";
-import { requireBridgeFilter } from "./bridged-packets.js";
+import type { PodSandboxConfig } from "../runtime/model/pod-sandbox.ts";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
+import { requireBridgeFilter } from "./bridged-packets.ts";
 
 export interface NodePoliciesOptions {
   readonly nodeName: string;

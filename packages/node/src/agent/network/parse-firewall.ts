@@ -1,5 +1,5 @@
 /** Reads the chains of a firewall from the output of iptables and nft. Pure. */
-import type { FirewallChain, FirewallRule } from "./trace-packet.js";
+import type { FirewallChain, FirewallRule } from "./trace-packet.ts";
 
 /** Options of iptables and their names in nftables. */
 const FIELDS: Readonly<Record<string, string>> = {

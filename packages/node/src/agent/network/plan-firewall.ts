@@ -4,7 +4,7 @@
  * packet that one chain drops. The rules are appended, so the administrator's rules come first.
  * Pure.
  */
-import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
+import { BRIDGE_PREFIX } from "../runtime/network/cni-network.ts";
 export const CHAINS = ["FORWARD", "INPUT"] as const;
 export type Chain = (typeof CHAINS)[number];
 

@@ -1,7 +1,7 @@
 import type { Node } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { planRoutes, type Reachability } from "./plan-routes.js";
-import { formatWireguardConfig } from "./wireguard-device.js";
+import { planRoutes, type Reachability } from "./plan-routes.ts";
+import { formatWireguardConfig } from "./wireguard-device.ts";
 
 const node = (name: string, podCIDRs: readonly string[], ...ips: readonly string[]): Node => ({
   metadata: { name },

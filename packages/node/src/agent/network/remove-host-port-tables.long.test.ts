@@ -1,6 +1,6 @@
 import { canCreateNetworkNamespaces, NetworkNamespace } from "@sagong/base/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { removeHostPortTables } from "./remove-host-port-tables.js";
+import { removeHostPortTables } from "./remove-host-port-tables.ts";
 
 /** The tables that the plug-in leaves behind. */
 const LEFT = (ip: string): string => `

@@ -1,6 +1,6 @@
 import { createLogger } from "@sagong/base";
 import { expect, it } from "vitest";
-import { removeRules } from "./remove-rules.js";
+import { removeRules } from "./remove-rules.ts";
 
 it("removeRules() logs a warning instead of failing if nftables is not permitted", async () => {
   const told: string[] = [];

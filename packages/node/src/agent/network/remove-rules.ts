@@ -1,8 +1,8 @@
 /** Removes this node's rules from the machine's packet filter when the agent closes. */
 import { errorText, type Logger } from "@sagong/base";
 import { Nftables } from "@sagong/network/nftables";
-import { tableRemovalCommands } from "./masquerade.js";
-import { removeHostPortTables } from "./remove-host-port-tables.js";
+import { tableRemovalCommands } from "./masquerade.ts";
+import { removeHostPortTables } from "./remove-host-port-tables.ts";
 
 export interface RemoveRulesOptions {
   readonly table: string;

@@ -4,7 +4,7 @@
  * rule is only reported if it certainly drops the packet. Pure.
  */
 import { BlockList, isIP } from "node:net";
-import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
+import { BRIDGE_PREFIX } from "../runtime/network/cni-network.ts";
 
 export interface PodPacket {
   /** `forward`: from a pod to another one. `input`: from a pod to DNS or the API server on its machine. */

@@ -7,7 +7,7 @@
  * - Packets that must be encrypted are dropped if their route leads anywhere else.
  * - TCP segments are limited to the tunnel's MTU, because pods may have a larger one.
  */
-import type { PodRoute } from "./plan-routes.js";
+import type { PodRoute } from "./plan-routes.ts";
 
 /** The plug-in portmap uses 0x2000, and the service proxy 0x4000. */
 export const TUNNEL_MARK = "0x1000";

@@ -8,7 +8,7 @@ import { WIREGUARD_PORT } from "@sagong/api/extensions";
 import { errorText, urlHost } from "@sagong/base";
 import { findExecutable, toolFolders } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
-import type { PodRoute } from "./plan-routes.js";
+import type { PodRoute } from "./plan-routes.ts";
 
 /** Bytes that WireGuard adds to each packet over IPv6. IPv4 needs 20 fewer. */
 export const WIREGUARD_OVERHEAD = 80;

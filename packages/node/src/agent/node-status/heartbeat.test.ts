@@ -5,9 +5,9 @@ import { silentLogger, VirtualClock } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { advanceClock, type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { NodeFacts } from "../node-object.js";
-import { NO_PRESSURE, type NodePressure } from "../pressure/node-pressure.js";
-import { Heartbeat, LEASE_NAMESPACE } from "./heartbeat.js";
+import type { NodeFacts } from "../node-object.ts";
+import { NO_PRESSURE, type NodePressure } from "../pressure/node-pressure.ts";
+import { Heartbeat, LEASE_NAMESPACE } from "./heartbeat.ts";
 
 let clock: VirtualClock;
 let cluster: MemoryCluster;

@@ -20,9 +20,9 @@ import {
   nodeStatus,
   diffPluginResources,
   type PluginResources,
-} from "../node-object.js";
-import { reportedFailure, withPodCheck } from "../pod-check/pod-check-condition.js";
-import { NO_PRESSURE, type NodePressure } from "../pressure/node-pressure.js";
+} from "../node-object.ts";
+import { reportedFailure, withPodCheck } from "../pod-check/pod-check-condition.ts";
+import { NO_PRESSURE, type NodePressure } from "../pressure/node-pressure.ts";
 
 export interface HeartbeatDependencies {
   readonly client: ObjectClient;

@@ -1,7 +1,7 @@
 /** Events about this node, such as `Starting` and `EvictionThresholdMet`. */
 import type { Logger } from "@sagong/base";
 import type { EventRecorder } from "@sagong/client/controller";
-import type { ContainerRuntime } from "../runtime/runtime.js";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
 
 export interface NodeEventsDependencies {
   readonly events: EventRecorder;

@@ -2,10 +2,10 @@
 import { existsSync, readFileSync, statfsSync } from "node:fs";
 import { hostname, release } from "node:os";
 import { architectureName, PLATFORM } from "@sagong/base/real";
-import type { NodeAgentOptions } from "../agent-options.js";
-import type { NodeFacts } from "../node-object.js";
-import { readMachineLimits } from "../runtime/cgroups/machine-limits.js";
-import type { ContainerRuntime } from "../runtime/runtime.js";
+import type { NodeAgentOptions } from "../agent-options.ts";
+import type { NodeFacts } from "../node-object.ts";
+import { readMachineLimits } from "../runtime/cgroups/machine-limits.ts";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
 
 /** Maximum number of pods, as in the kubelet. */
 const MAX_PODS = 110;

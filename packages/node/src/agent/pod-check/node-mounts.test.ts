@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { nodeRuntimePaths } from "./node-mounts.js";
+import { nodeRuntimePaths } from "./node-mounts.ts";
 
 it("nodeRuntimePaths() adds the program, and library folders outside the system folders", () => {
   const maps = [

@@ -1,7 +1,7 @@
 /** Lists the host files that Node.js needs to run in a container with an empty image. */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
-import type { Mount } from "../runtime/model/container-config.js";
+import type { Mount } from "../runtime/model/container-config.ts";
 
 /** Locations of the dynamic loader and libraries, including the Nix and Guix stores. */
 const SYSTEM_PATHS: readonly string[] = [

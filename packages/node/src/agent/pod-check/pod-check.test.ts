@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { PodSandbox, PodSandboxConfig } from "../runtime/model/pod-sandbox.js";
-import type { ContainerRuntime } from "../runtime/runtime.js";
-import { PodCheck } from "./pod-check.js";
+import type { PodSandbox, PodSandboxConfig } from "../runtime/model/pod-sandbox.ts";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
+import { PodCheck } from "./pod-check.ts";
 
 describe("PodCheck with a runtime that starts no container", () => {
   const createContainer = vi.fn<() => Promise<string>>();

@@ -9,12 +9,12 @@ import { join } from "node:path";
 import { podCheckFailure, type PodCheckResult, type PodCheckStep } from "@sagong/api/extensions";
 import type { Node, Service } from "@sagong/api/gen/core-v1";
 import { errorText, type Logger, type Timer, Backoff, type BackoffPolicy } from "@sagong/base";
-import type { NodeAgentOptions } from "../agent-options.js";
-import { findFirewallBlocks, type FirewallBlock } from "../network/find-firewall-blocks.js";
-import { rangesOf } from "../network/plan-routes.js";
-import { CLUSTER_DOMAIN } from "../pods/open-pods.js";
-import { hasOciRuntime, type ProbeDependencies, removeProbePods } from "./probe-pod.js";
-import { failedStartStep, type ProbePlan, runProbes } from "./run-probes.js";
+import type { NodeAgentOptions } from "../agent-options.ts";
+import { findFirewallBlocks, type FirewallBlock } from "../network/find-firewall-blocks.ts";
+import { rangesOf } from "../network/plan-routes.ts";
+import { CLUSTER_DOMAIN } from "../pods/open-pods.ts";
+import { hasOciRuntime, type ProbeDependencies, removeProbePods } from "./probe-pod.ts";
+import { failedStartStep, type ProbePlan, runProbes } from "./run-probes.ts";
 
 export type PodCheckOptions = Pick<
   NodeAgentOptions,

@@ -5,12 +5,12 @@
 import { join } from "node:path";
 import { type Clock, delay, type Random } from "@sagong/base";
 import { removeTreeSync } from "@sagong/base/real";
-import { lastLogLines } from "../pod/last-log-lines.js";
-import { newRuntimeId } from "../runtime/container-table.js";
-import { EMPTY_IMAGE } from "../runtime/oci/images/empty-image.js";
-import type { ContainerRuntime } from "../runtime/runtime.js";
-import { nodeMounts } from "./node-mounts.js";
-import { probeCommand, type ProbeAnswer, type ProbeTask } from "./probe-program.js";
+import { lastLogLines } from "../pod/last-log-lines.ts";
+import { newRuntimeId } from "../runtime/container-table.ts";
+import { EMPTY_IMAGE } from "../runtime/oci/images/empty-image.ts";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
+import { nodeMounts } from "./node-mounts.ts";
+import { probeCommand, type ProbeAnswer, type ProbeTask } from "./probe-program.ts";
 
 export interface ProbeDependencies {
   readonly runtime: ContainerRuntime;

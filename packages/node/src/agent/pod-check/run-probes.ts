@@ -1,8 +1,8 @@
 /** One run of a pod check: starts the probe pods, and turns their answers into steps. */
 import type { PodCheckStep } from "@sagong/api/extensions";
 import { errorText } from "@sagong/base";
-import { hasOciRuntime, type ProbeDependencies, ProbePod, removeProbePods } from "./probe-pod.js";
-import type { ProbeAnswer, ProbeTask } from "./probe-program.js";
+import { hasOciRuntime, type ProbeDependencies, ProbePod, removeProbePods } from "./probe-pod.ts";
+import type { ProbeAnswer, ProbeTask } from "./probe-program.ts";
 
 export interface ProbePlan extends Pick<ProbeTask, "patienceMs" | "name" | "service"> {
   /** Folder for logs, which is removed afterwards. */

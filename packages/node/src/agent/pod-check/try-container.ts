@@ -1,8 +1,8 @@
 /** Starts one container the way a node would. The machine does not have to run a node. */
 import { join } from "node:path";
 import type { PodCheckStep } from "@sagong/api/extensions";
-import { type NodeRuntimeDependencies, openNodeRuntime } from "../runtime/open-runtime.js";
-import { runProbes } from "./run-probes.js";
+import { type NodeRuntimeDependencies, openNodeRuntime } from "../runtime/open-runtime.ts";
+import { runProbes } from "./run-probes.ts";
 
 /** Any range works, because the container makes no connection. */
 const POD_CIDR = "127.64.0.0/16";

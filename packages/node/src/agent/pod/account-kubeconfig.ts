@@ -10,8 +10,8 @@ import { ACCOUNT_FOLDER } from "@sagong/api";
 import type { Container } from "@sagong/api/gen/core-v1";
 import { apiServerUrl } from "@sagong/client/rest";
 import { stringify } from "yaml";
-import { mountSource } from "./volumes/prepare-volumes.js";
-import type { VolumeContext } from "./volumes/volume-context.js";
+import { mountSource } from "./volumes/prepare-volumes.ts";
+import type { VolumeContext } from "./volumes/volume-context.ts";
 
 /**
  * Writes the file and returns its path. `variables` contain the address of the API server. Without

@@ -1,6 +1,6 @@
 import type { Container, Node, Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { admitPod } from "./admit-pod.js";
+import { admitPod } from "./admit-pod.ts";
 
 const NODE: Node = {
   metadata: { name: "n", labels: { "kubernetes.io/os": "linux", disk: "ssd" } },

@@ -13,8 +13,8 @@ import {
   podInfoOf,
 } from "@sagong/scheduler/framework";
 import { nodeAffinity, nodePorts } from "@sagong/scheduler/plugins";
-import type { PendingResize } from "./resize/pod-allocation.js";
-import { forbiddenSysctl } from "./safe-sysctls.js";
+import type { PendingResize } from "./resize/pod-allocation.ts";
+import { forbiddenSysctl } from "./safe-sysctls.ts";
 
 /** The status reason and message for a refused pod. Such a pod never runs on this node. */
 export interface Refusal {

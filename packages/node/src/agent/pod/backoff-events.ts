@@ -1,8 +1,8 @@
 /** Events for containers that now wait for a restart or an image (CrashLoopBackOff, ImagePullBackOff). Pure. */
 import type { ContainerStatus, PodStatus } from "@sagong/api/gen/core-v1";
-import type { PodEvent } from "./pod-event.js";
-import { attemptsOf, type PodObservation } from "./pod-observation.js";
-import { crashingSinceMs } from "./restart-backoff.js";
+import type { PodEvent } from "./pod-event.ts";
+import { attemptsOf, type PodObservation } from "./pod-observation.ts";
+import { crashingSinceMs } from "./restart-backoff.ts";
 
 export function backoffEvents(
   observation: Pick<PodObservation, "pod" | "containers">,

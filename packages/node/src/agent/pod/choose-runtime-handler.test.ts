@@ -1,7 +1,7 @@
 import type { Container } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import type { RuntimeFeatures, RuntimeHandler } from "../runtime/runtime.js";
-import { chooseRuntimeHandler, explainWrongRuntime } from "./choose-runtime-handler.js";
+import type { RuntimeFeatures, RuntimeHandler } from "../runtime/runtime.ts";
+import { chooseRuntimeHandler, explainWrongRuntime } from "./choose-runtime-handler.ts";
 
 const handler = (unpacksImages: boolean): RuntimeHandler => ({
   features: { unpacksImages, scheme: "x", securityFields: [] } satisfies RuntimeFeatures,

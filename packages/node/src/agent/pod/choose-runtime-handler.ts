@@ -9,7 +9,7 @@
  */
 import { isHostImage, PROCESS_HANDLER } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import type { ContainerRuntime, RuntimeFeatures } from "../runtime/runtime.js";
+import type { ContainerRuntime, RuntimeFeatures } from "../runtime/runtime.ts";
 
 export interface HandlerChoiceInput {
   readonly runtime: Pick<ContainerRuntime, "features" | "handlers">;

@@ -13,33 +13,33 @@ import {
   ULIMITS,
 } from "@sagong/api/extensions";
 import type { Container } from "@sagong/api/gen/core-v1";
-import type { RuntimeImage } from "../runtime/image-service.js";
-import type { ContainerConfig } from "../runtime/model/container-config.js";
-import type { ContainerState } from "../runtime/model/container-state.js";
-import { writeAccountKubeconfig } from "./account-kubeconfig.js";
-import { containerEnvironment, environmentReferences } from "./container-environment.js";
-import { dockerPolicyOf, dockerRestartAnnotations } from "./docker-restart.js";
-import { expandVariables } from "./expand-variables.js";
-import { hostsFile } from "./names/hosts-file.js";
-import { podDomain, podHostname } from "./pod-hostname.js";
-import { healthAnnotations } from "./probes/health-check.js";
-import { portWaitAnnotations } from "./probes/port-wait.js";
-import { readContainerAnnotation } from "./read-annotation.js";
-import { resourceAnnotations } from "./resize/container-resources.js";
-import { containerLimits } from "./resize/resource-limits.js";
+import type { RuntimeImage } from "../runtime/image-service.ts";
+import type { ContainerConfig } from "../runtime/model/container-config.ts";
+import type { ContainerState } from "../runtime/model/container-state.ts";
+import { writeAccountKubeconfig } from "./account-kubeconfig.ts";
+import { containerEnvironment, environmentReferences } from "./container-environment.ts";
+import { dockerPolicyOf, dockerRestartAnnotations } from "./docker-restart.ts";
+import { expandVariables } from "./expand-variables.ts";
+import { hostsFile } from "./names/hosts-file.ts";
+import { podDomain, podHostname } from "./pod-hostname.ts";
+import { healthAnnotations } from "./probes/health-check.ts";
+import { portWaitAnnotations } from "./probes/port-wait.ts";
+import { readContainerAnnotation } from "./read-annotation.ts";
+import { resourceAnnotations } from "./resize/container-resources.ts";
+import { containerLimits } from "./resize/resource-limits.ts";
 import {
   BACKOFF_ANNOTATION,
   CRASHING_SINCE_ANNOTATION,
   crashingSinceMs,
   nextBackoffMs,
-} from "./restart-backoff.js";
-import { containerSecurity, containerUser } from "./security-context.js";
-import { serviceVariables } from "./service-variables.js";
-import { terminationMount } from "./termination-message.js";
-import { anonymousVolumesFolder } from "./volumes/anonymous-volumes.js";
-import { containerDevices, containerMounts } from "./volumes/container-mounts.js";
-import { readEnvFileValue } from "./volumes/read-env-file.js";
-import type { VolumeContext } from "./volumes/volume-context.js";
+} from "./restart-backoff.ts";
+import { containerSecurity, containerUser } from "./security-context.ts";
+import { serviceVariables } from "./service-variables.ts";
+import { terminationMount } from "./termination-message.ts";
+import { anonymousVolumesFolder } from "./volumes/anonymous-volumes.ts";
+import { containerDevices, containerMounts } from "./volumes/container-mounts.ts";
+import { readEnvFileValue } from "./volumes/read-env-file.ts";
+import type { VolumeContext } from "./volumes/volume-context.ts";
 
 export interface Attempt {
   readonly attempt: number;

@@ -1,7 +1,7 @@
 import type { ConfigMap, Container, EnvVarSource, Secret } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
-import { containerEnvironment, type EnvironmentInput } from "./container-environment.js";
+import { containerEnvironment, type EnvironmentInput } from "./container-environment.ts";
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 

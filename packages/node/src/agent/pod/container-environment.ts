@@ -11,9 +11,9 @@ import type {
   Pod,
   Secret,
 } from "@sagong/api/gen/core-v1";
-import { configError } from "../runtime/runtime.js";
-import { downwardField, type PodAddresses, resourceField } from "./downward-api.js";
-import { expandVariables } from "./expand-variables.js";
+import { configError } from "../runtime/runtime.ts";
+import { downwardField, type PodAddresses, resourceField } from "./downward-api.ts";
+import { expandVariables } from "./expand-variables.ts";
 
 export interface EnvironmentInput extends PodAddresses {
   readonly pod: Stored<Pod>;

@@ -14,37 +14,37 @@ import {
 import type { Container, EphemeralContainer, Pod } from "@sagong/api/gen/core-v1";
 import { isLoopback } from "@sagong/api/meta";
 import { type Clock, type Logger } from "@sagong/base";
-import type { RuntimeImage } from "../runtime/image-service.js";
-import type { ContainerConfig } from "../runtime/model/container-config.js";
-import type { ResourceLimits } from "../runtime/model/resource-limits.js";
+import type { RuntimeImage } from "../runtime/image-service.ts";
+import type { ContainerConfig } from "../runtime/model/container-config.ts";
+import type { ResourceLimits } from "../runtime/model/resource-limits.ts";
 import {
   configError,
   type ContainerRuntime,
   RuntimeError,
   type RuntimeHandler,
-} from "../runtime/runtime.js";
-import { explainWrongRuntime } from "./choose-runtime-handler.js";
-import { containerConfig } from "./container-config.js";
-import { MIN_GRACE_MS, MIN_STOP_MS, specGracePeriodMs } from "./grace-period.js";
-import { ensureImage } from "./images/ensure-image.js";
-import { MissingImageError } from "./images/image-error.js";
-import type { ImagePuller } from "./images/image-puller.js";
-import type { PodAction } from "./plan-pod-actions.js";
-import type { PodEvent, PodEventSink } from "./pod-event.js";
-import { isAttempt, isEphemeral, type StartFailure } from "./pod-observation.js";
-import { resourceAnnotations } from "./resize/container-resources.js";
+} from "../runtime/runtime.ts";
+import { explainWrongRuntime } from "./choose-runtime-handler.ts";
+import { containerConfig } from "./container-config.ts";
+import { MIN_GRACE_MS, MIN_STOP_MS, specGracePeriodMs } from "./grace-period.ts";
+import { ensureImage } from "./images/ensure-image.ts";
+import { MissingImageError } from "./images/image-error.ts";
+import type { ImagePuller } from "./images/image-puller.ts";
+import type { PodAction } from "./plan-pod-actions.ts";
+import type { PodEvent, PodEventSink } from "./pod-event.ts";
+import { isAttempt, isEphemeral, type StartFailure } from "./pod-observation.ts";
+import { resourceAnnotations } from "./resize/container-resources.ts";
 import {
   containerLimits,
   podLimitsMatch,
   podLimits,
   limitsDuringResize,
-} from "./resize/resource-limits.js";
-import { type LifecycleHandlerContext, runLifecycleHandler } from "./run-lifecycle-handler.js";
-import { checkImageUser, ignoredContainerFields, notAppliedWarning } from "./security-context.js";
-import { unappliedSettingWarnings } from "./unapplied-settings.js";
-import { checkHostProtections } from "./unenforced-protections.js";
-import { type VolumeContext, VolumeError } from "./volumes/volume-context.js";
-import { waitForExits } from "./wait-for-exits.js";
+} from "./resize/resource-limits.ts";
+import { type LifecycleHandlerContext, runLifecycleHandler } from "./run-lifecycle-handler.ts";
+import { checkImageUser, ignoredContainerFields, notAppliedWarning } from "./security-context.ts";
+import { unappliedSettingWarnings } from "./unapplied-settings.ts";
+import { checkHostProtections } from "./unenforced-protections.ts";
+import { type VolumeContext, VolumeError } from "./volumes/volume-context.ts";
+import { waitForExits } from "./wait-for-exits.ts";
 
 export interface ContainerLifecycleOptions {
   readonly logDir: string;

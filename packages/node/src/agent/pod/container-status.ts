@@ -8,9 +8,9 @@ import type {
   ContainerStatus,
 } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
-import type { ContainerState } from "../runtime/model/container-state.js";
-import { dockerPolicyOf } from "./docker-restart.js";
-import { delayBeforeRestartMs, hasFinalPhase, willRestart } from "./plan-pod-actions.js";
+import type { ContainerState } from "../runtime/model/container-state.ts";
+import { dockerPolicyOf } from "./docker-restart.ts";
+import { delayBeforeRestartMs, hasFinalPhase, willRestart } from "./plan-pod-actions.ts";
 import {
   attemptsOf,
   failureCountsAsAttempt,
@@ -19,9 +19,9 @@ import {
   isSidecar,
   type PodObservation,
   type StartFailure,
-} from "./pod-observation.js";
-import { actualResources } from "./resize/container-resources.js";
-import { backOffAtMs } from "./start-failure-backoff.js";
+} from "./pod-observation.ts";
+import { actualResources } from "./resize/container-resources.ts";
+import { backOffAtMs } from "./start-failure-backoff.ts";
 
 export interface ContainerStatusOptions {
   /** Prefix of container ids, for example `process` in `process://…`. */

@@ -6,16 +6,16 @@ import {
 } from "@sagong/api/extensions";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import type { ContainerState } from "../runtime/model/container-state.js";
+import type { ContainerState } from "../runtime/model/container-state.ts";
 import {
   dockerDelayMs,
   dockerRestartAnnotations,
   findInterruptedContainers,
-} from "./docker-restart.js";
-import type { NodeContext } from "./node-context.js";
-import { planPod } from "./plan-pod-actions.js";
-import { podStatus } from "./pod-status.js";
-import { observePod } from "./testing/observe-pod.js";
+} from "./docker-restart.ts";
+import type { NodeContext } from "./node-context.ts";
+import { planPod } from "./plan-pod-actions.ts";
+import { podStatus } from "./pod-status.ts";
+import { observePod } from "./testing/observe-pod.ts";
 
 const container = { name: "c", image: "i" };
 const node = { bootId: "first" } as NodeContext;

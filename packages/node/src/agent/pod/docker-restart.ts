@@ -13,10 +13,10 @@ import {
   STOP_REQUEST,
 } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import type { ContainerState } from "../runtime/model/container-state.js";
-import { RuntimeError } from "../runtime/runtime.js";
-import type { NodeContext } from "./node-context.js";
-import { BACKOFF_ANNOTATION } from "./restart-backoff.js";
+import type { ContainerState } from "../runtime/model/container-state.ts";
+import { RuntimeError } from "../runtime/runtime.ts";
+import type { NodeContext } from "./node-context.ts";
+import { BACKOFF_ANNOTATION } from "./restart-backoff.ts";
 
 /**
  * Number of consecutive restarts caused by the container's own exit. A start for any other reason

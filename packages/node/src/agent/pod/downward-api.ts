@@ -6,7 +6,7 @@ import { allContainers, type Stored } from "@sagong/api";
 import type { Container, Pod, ResourceFieldSelector } from "@sagong/api/gen/core-v1";
 import { parseQuantity } from "@sagong/api/meta";
 import { compareText } from "@sagong/base";
-import { configError } from "../runtime/runtime.js";
+import { configError } from "../runtime/runtime.ts";
 
 export interface PodAddresses {
   readonly podIp: string;

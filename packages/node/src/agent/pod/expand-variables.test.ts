@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { expandVariables } from "./expand-variables.js";
+import { expandVariables } from "./expand-variables.ts";
 
 it("expandVariables() replaces known variables, keeps unknown ones, and unescapes $$", () => {
   const variables = new Map([

@@ -3,15 +3,15 @@
  * into account whether host processes are allowed.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { handlerOf } from "../runtime/combined-runtime.js";
-import { isProgram } from "../runtime/process/find-program.js";
-import { type ContainerRuntime, RuntimeError } from "../runtime/runtime.js";
+import { handlerOf } from "../runtime/combined-runtime.ts";
+import { isProgram } from "../runtime/process/find-program.ts";
+import { type ContainerRuntime, RuntimeError } from "../runtime/runtime.ts";
 import {
   chooseRuntimeHandler,
   hasOnlyHostImages,
   imageHandlerOf,
-} from "./choose-runtime-handler.js";
-import type { NodeContext, PodSources } from "./node-context.js";
+} from "./choose-runtime-handler.ts";
+import type { NodeContext, PodSources } from "./node-context.ts";
 
 export type HandlerSources = Pick<PodSources, "judgeHostProcesses" | "runtimeHandler">;
 

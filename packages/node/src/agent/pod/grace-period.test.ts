@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { graceMsOf } from "./grace-period.js";
+import { graceMsOf } from "./grace-period.ts";
 
 const spec = { containers: [], terminationGracePeriodSeconds: 20 };
 

@@ -9,8 +9,8 @@ import { request as httpsRequest } from "node:https";
 import { isIPv6 } from "node:net";
 import type { Container, HTTPGetAction } from "@sagong/api/gen/core-v1";
 import { type Clock, KUBERNETES_VERSION } from "@sagong/base";
-import { dialError } from "../runtime/dial-error.js";
-import { portNumber } from "./port-number.js";
+import { dialError } from "../runtime/dial-error.ts";
+import { portNumber } from "./port-number.ts";
 
 export interface HttpGetOptions {
   readonly container: Container;

@@ -2,9 +2,9 @@
 import { GROUP_ADD, VOLUME_OWNERS } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { imageUser } from "../runtime/oci/spec/image-user.js";
-import { containerUser } from "./security-context.js";
-import { volumeOwner } from "./volumes/volume-owner.js";
+import { imageUser } from "../runtime/oci/spec/image-user.ts";
+import { containerUser } from "./security-context.ts";
+import { volumeOwner } from "./volumes/volume-owner.ts";
 
 const NAMES = Array.from({ length: 20_000 }, (_, at) => `n${at}`);
 

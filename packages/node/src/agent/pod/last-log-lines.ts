@@ -1,5 +1,5 @@
 import { closeSync, existsSync, fstatSync, openSync, readSync } from "node:fs";
-import { parseCriLine } from "../logs/log-query.js";
+import { parseCriLine } from "../logs/log-query.ts";
 
 /** The kubelet's limits for a termination message that is taken from the log. */
 const LINES_MAX = 80;

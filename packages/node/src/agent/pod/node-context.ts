@@ -12,9 +12,9 @@ import type {
   ServiceAccountTokenProjection,
 } from "@sagong/api/gen/core-v1";
 import type { KeyPair } from "@sagong/client/pki";
-import type { RegistryCredentials } from "../runtime/image-service.js";
-import type { ClusterDnsSettings } from "./names/pod-dns.js";
-import type { DeviceRequest, PublishRequest, UnpackRequest } from "./volumes/volume-context.js";
+import type { RegistryCredentials } from "../runtime/image-service.ts";
+import type { ClusterDnsSettings } from "./names/pod-dns.ts";
+import type { DeviceRequest, PublishRequest, UnpackRequest } from "./volumes/volume-context.ts";
 
 export interface NodeContext {
   /** The node's InternalIP. */

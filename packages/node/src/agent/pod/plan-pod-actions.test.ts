@@ -1,11 +1,11 @@
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import type { ContainerState } from "../runtime/model/container-state.js";
-import { type PodAction, planPod } from "./plan-pod-actions.js";
-import type { PodObservation } from "./pod-observation.js";
-import { podStatus } from "./pod-status.js";
-import { BACKOFF_ANNOTATION } from "./restart-backoff.js";
-import { observePod } from "./testing/observe-pod.js";
+import type { ContainerState } from "../runtime/model/container-state.ts";
+import { type PodAction, planPod } from "./plan-pod-actions.ts";
+import type { PodObservation } from "./pod-observation.ts";
+import { podStatus } from "./pod-status.ts";
+import { BACKOFF_ANNOTATION } from "./restart-backoff.ts";
+import { observePod } from "./testing/observe-pod.ts";
 
 const NOW = 1_000_000;
 const NAMES = ["a", "b"];

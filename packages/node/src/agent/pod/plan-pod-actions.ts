@@ -13,15 +13,15 @@
 import { allContainers } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
-import type { ContainerState } from "../runtime/model/container-state.js";
+import type { ContainerState } from "../runtime/model/container-state.ts";
 import {
   dockerDelayMs,
   dockerPolicyOf,
   openRequestOf,
   dockerPolicyRestarts,
   staysRunningAfterExit,
-} from "./docker-restart.js";
-import { type GracePeriodOverrides, graceMsOf } from "./grace-period.js";
+} from "./docker-restart.ts";
+import { type GracePeriodOverrides, graceMsOf } from "./grace-period.ts";
 import {
   attemptsOf,
   isAttempt,
@@ -31,12 +31,12 @@ import {
   isSidecar,
   isTerminating,
   type PodObservation,
-} from "./pod-observation.js";
-import { requiredResizeAction } from "./resize/container-resources.js";
-import { podLimitsMatch } from "./resize/resource-limits.js";
-import { restartDelayMs } from "./restart-backoff.js";
-import { shouldRestart, shouldRestartAll } from "./restart-policy.js";
-import { backOffAtMs, startFailureDelayMs } from "./start-failure-backoff.js";
+} from "./pod-observation.ts";
+import { requiredResizeAction } from "./resize/container-resources.ts";
+import { podLimitsMatch } from "./resize/resource-limits.ts";
+import { restartDelayMs } from "./restart-backoff.ts";
+import { shouldRestart, shouldRestartAll } from "./restart-policy.ts";
+import { backOffAtMs, startFailureDelayMs } from "./start-failure-backoff.ts";
 
 export type PodAction =
   | { readonly kind: "run-sandbox" }

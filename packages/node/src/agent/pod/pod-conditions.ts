@@ -7,9 +7,9 @@ import { HEALTH_CONDITION, healthConditionFields, LOADING_DUMP } from "@sagong/a
 import type { ContainerStatus, PodCondition } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { mayRestartAll } from "@sagong/api/types";
-import { findRestartAllTrigger } from "./plan-pod-actions.js";
-import { isSidecar, type PodObservation } from "./pod-observation.js";
-import { isResizeInProgress } from "./resize/resize-progress.js";
+import { findRestartAllTrigger } from "./plan-pod-actions.ts";
+import { isSidecar, type PodObservation } from "./pod-observation.ts";
+import { isResizeInProgress } from "./resize/resize-progress.ts";
 
 export interface ConditionInput {
   readonly phase: string;

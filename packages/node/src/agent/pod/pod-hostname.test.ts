@@ -1,6 +1,6 @@
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
-import { podDomain, podHostname } from "./pod-hostname.js";
+import { podDomain, podHostname } from "./pod-hostname.ts";
 
 const machine = { hostname: "machine", names: { servers: [], domain: "cluster.local" } };
 

@@ -2,7 +2,7 @@
 import type { Stored } from "@sagong/api";
 import { annotatedHostname } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { NodeContext } from "./node-context.js";
+import type { NodeContext } from "./node-context.ts";
 
 /** Maximum length of a host name in Linux and of a label in DNS. */
 const MAX_LENGTH = 63;

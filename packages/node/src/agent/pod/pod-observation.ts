@@ -2,9 +2,9 @@
 import { allContainers } from "@sagong/api";
 import type { Health } from "@sagong/api/extensions";
 import type { Container, Pod, PodStatus } from "@sagong/api/gen/core-v1";
-import { type ContainerState, START_ERROR } from "../runtime/model/container-state.js";
-import type { ResourceLimits } from "../runtime/model/resource-limits.js";
-import type { PendingResize } from "./resize/pod-allocation.js";
+import { type ContainerState, START_ERROR } from "../runtime/model/container-state.ts";
+import type { ResourceLimits } from "../runtime/model/resource-limits.ts";
+import type { PendingResize } from "./resize/pod-allocation.ts";
 
 export interface PodObservation {
   readonly pod: Pod;

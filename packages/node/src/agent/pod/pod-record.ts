@@ -8,8 +8,8 @@ import type { Stored } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { replaceFile } from "@sagong/base/real";
-import type { ContainerState } from "../runtime/model/container-state.js";
-import type { PodSandbox } from "../runtime/model/pod-sandbox.js";
+import type { ContainerState } from "../runtime/model/container-state.ts";
+import type { PodSandbox } from "../runtime/model/pod-sandbox.ts";
 
 const FILE = "pod.json";
 

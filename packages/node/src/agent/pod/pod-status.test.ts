@@ -1,12 +1,12 @@
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import type { ContainerState } from "../runtime/model/container-state.js";
-import { findInterruptedContainers } from "./docker-restart.js";
-import type { NodeContext } from "./node-context.js";
-import { planPod } from "./plan-pod-actions.js";
-import type { PodObservation } from "./pod-observation.js";
-import { podStatus } from "./pod-status.js";
-import { observePod } from "./testing/observe-pod.js";
+import type { ContainerState } from "../runtime/model/container-state.ts";
+import { findInterruptedContainers } from "./docker-restart.ts";
+import type { NodeContext } from "./node-context.ts";
+import { planPod } from "./plan-pod-actions.ts";
+import type { PodObservation } from "./pod-observation.ts";
+import { podStatus } from "./pod-status.ts";
+import { observePod } from "./testing/observe-pod.ts";
 
 const CONTEXT = { hostIp: "127.0.0.1", scheme: "process" };
 const SECOND_MS = 1_000;

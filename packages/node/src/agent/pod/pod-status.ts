@@ -7,19 +7,19 @@ import type { PodStatus } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { sumOf } from "@sagong/api/quota";
 import { hasEnded, podTotals } from "@sagong/api/types";
-import { containerStatus } from "./container-status.js";
-import { staysRunningAfterExit } from "./docker-restart.js";
-import { findFailedInitContainer, isInitialized, willRestart } from "./plan-pod-actions.js";
-import { podConditions } from "./pod-conditions.js";
+import { containerStatus } from "./container-status.ts";
+import { staysRunningAfterExit } from "./docker-restart.ts";
+import { findFailedInitContainer, isInitialized, willRestart } from "./plan-pod-actions.ts";
+import { podConditions } from "./pod-conditions.ts";
 import {
   attemptsOf,
   hasTerminated,
   isSidecar,
   type ObservedSandbox,
   type PodObservation,
-} from "./pod-observation.js";
-import { isResizeInProgress } from "./resize/resize-progress.js";
-import { totalLimits } from "./resize/resource-limits.js";
+} from "./pod-observation.ts";
+import { isResizeInProgress } from "./resize/resize-progress.ts";
+import { totalLimits } from "./resize/resource-limits.ts";
 
 export interface PodStatusContext {
   readonly hostIp: string;

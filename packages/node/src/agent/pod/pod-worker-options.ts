@@ -2,15 +2,15 @@
 import type { Stored } from "@sagong/api";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import type { Clock, Logger } from "@sagong/base";
-import type { ContainerRuntime } from "../runtime/runtime.js";
-import type { Refusal } from "./admit-pod.js";
-import type { ImagePuller } from "./images/image-puller.js";
-import type { NodeContext, PodDevices, PodSources } from "./node-context.js";
-import type { PodEvent } from "./pod-event.js";
-import type { PortWatch } from "./ports/port-watch.js";
-import type { ProbeMetrics } from "./probes/probe-metrics.js";
-import type { PendingResize } from "./resize/pod-allocation.js";
-import type { UserRanges } from "./user-ranges.js";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
+import type { Refusal } from "./admit-pod.ts";
+import type { ImagePuller } from "./images/image-puller.ts";
+import type { NodeContext, PodDevices, PodSources } from "./node-context.ts";
+import type { PodEvent } from "./pod-event.ts";
+import type { PortWatch } from "./ports/port-watch.ts";
+import type { ProbeMetrics } from "./probes/probe-metrics.ts";
+import type { PendingResize } from "./resize/pod-allocation.ts";
+import type { UserRanges } from "./user-ranges.ts";
 
 export interface PodWorkerOptions {
   /** The pod's folder, for volumes. */

@@ -2,7 +2,7 @@
 import { MESSAGE_PARTS } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
-import { RuntimeError } from "../runtime/runtime.js";
+import { RuntimeError } from "../runtime/runtime.ts";
 
 /**
  * Parses an annotation that applies to the pod's first container. Returns undefined if the

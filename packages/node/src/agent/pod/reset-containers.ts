@@ -6,7 +6,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { replaceFile } from "@sagong/base/real";
-import type { ContainerState } from "../runtime/model/container-state.js";
+import type { ContainerState } from "../runtime/model/container-state.ts";
 
 const FILE = "reset-containers";
 

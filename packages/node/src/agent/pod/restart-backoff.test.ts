@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { ContainerState } from "../runtime/model/container-state.js";
+import type { ContainerState } from "../runtime/model/container-state.ts";
 import {
   BACKOFF_ANNOTATION,
   CRASHING_SINCE_ANNOTATION,
@@ -7,7 +7,7 @@ import {
   nextBackoffMs,
   restartDelayMs,
   withoutBackoff,
-} from "./restart-backoff.js";
+} from "./restart-backoff.ts";
 
 function exitedState(ranMs: number, backoffMs: number): ContainerState {
   return {

@@ -4,7 +4,7 @@
  * The current delay and the time of the first crash are stored in container annotations.
  */
 import { backoffMs, type BackoffPolicy } from "@sagong/base";
-import type { ContainerState } from "../runtime/model/container-state.js";
+import type { ContainerState } from "../runtime/model/container-state.ts";
 
 export const BACKOFF_ANNOTATION = "sagong.dev/restart-backoff-ms";
 /**

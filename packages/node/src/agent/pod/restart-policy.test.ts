@@ -1,6 +1,6 @@
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { shouldRestart } from "./restart-policy.js";
+import { shouldRestart } from "./restart-policy.ts";
 
 const pod = (restartPolicy: string): Pod => ({
   metadata: {},

@@ -4,8 +4,8 @@ import type { AddressInfo } from "node:net";
 import type { LifecycleHandler } from "@sagong/api/gen/core-v1";
 import { realClock } from "@sagong/base/real";
 import { expect, it, onTestFinished } from "vitest";
-import type { ContainerRuntime } from "../runtime/runtime.js";
-import { runLifecycleHandler } from "./run-lifecycle-handler.js";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
+import { runLifecycleHandler } from "./run-lifecycle-handler.ts";
 
 const run = (handler: LifecycleHandler, commands: (readonly string[])[] = []) =>
   runLifecycleHandler(handler, {

@@ -1,8 +1,8 @@
 /** Runs a container's postStart or preStop handler: exec, httpGet or sleep. */
 import type { Container, HTTPGetAction, LifecycleHandler } from "@sagong/api/gen/core-v1";
 import { type Clock, delay, errorText, hasCode, untilAborted } from "@sagong/base";
-import type { ContainerRuntime } from "../runtime/runtime.js";
-import { httpGet, type HttpGetOptions } from "./http-get.js";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
+import { httpGet, type HttpGetOptions } from "./http-get.ts";
 
 export interface LifecycleHandlerContext {
   readonly runtime: ContainerRuntime;

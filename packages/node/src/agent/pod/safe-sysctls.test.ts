@@ -1,6 +1,6 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { forbiddenSysctl } from "./safe-sysctls.js";
+import { forbiddenSysctl } from "./safe-sysctls.ts";
 
 const findForbiddenSysctls = (
   names: readonly string[],

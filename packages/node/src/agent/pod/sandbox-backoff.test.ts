@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { SandboxBackoff } from "./sandbox-backoff.js";
+import { SandboxBackoff } from "./sandbox-backoff.ts";
 
 describe("SandboxBackoff", () => {
   it("grows after each failure, up to a minute, and resets after a success", () => {

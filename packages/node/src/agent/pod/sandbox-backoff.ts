@@ -1,6 +1,6 @@
 /** Backoff for creating a pod's sandbox. Also defines the event for a changed sandbox. */
 import { Backoff, type BackoffPolicy } from "@sagong/base";
-import type { PodEvent } from "./pod-event.js";
+import type { PodEvent } from "./pod-event.ts";
 
 /** The maximum is low, so that a pod starts soon after somebody has repaired the network. */
 const RETRY: BackoffPolicy = { firstMs: 2_000, maxMs: 60_000 };

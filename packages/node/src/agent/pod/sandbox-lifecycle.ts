@@ -6,17 +6,17 @@ import type { Stored } from "@sagong/api";
 import { PROCESS_HANDLER } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
-import { handlerOf } from "../runtime/combined-runtime.js";
-import type { ContainerState } from "../runtime/model/container-state.js";
-import type { PodSandbox } from "../runtime/model/pod-sandbox.js";
-import type { ResourceLimits } from "../runtime/model/resource-limits.js";
-import type { RuntimeHandler } from "../runtime/runtime.js";
-import { hasOnlyHostImages } from "./choose-runtime-handler.js";
-import type { PodEventSink } from "./pod-event.js";
-import type { ObservedSandbox } from "./pod-observation.js";
-import type { PodWorkerDependencies, PodWorkerOptions } from "./pod-worker-options.js";
-import { SANDBOX_CHANGED, SandboxBackoff } from "./sandbox-backoff.js";
-import { startPodSandbox } from "./start-pod-sandbox.js";
+import { handlerOf } from "../runtime/combined-runtime.ts";
+import type { ContainerState } from "../runtime/model/container-state.ts";
+import type { PodSandbox } from "../runtime/model/pod-sandbox.ts";
+import type { ResourceLimits } from "../runtime/model/resource-limits.ts";
+import type { RuntimeHandler } from "../runtime/runtime.ts";
+import { hasOnlyHostImages } from "./choose-runtime-handler.ts";
+import type { PodEventSink } from "./pod-event.ts";
+import type { ObservedSandbox } from "./pod-observation.ts";
+import type { PodWorkerDependencies, PodWorkerOptions } from "./pod-worker-options.ts";
+import { SANDBOX_CHANGED, SandboxBackoff } from "./sandbox-backoff.ts";
+import { startPodSandbox } from "./start-pod-sandbox.ts";
 
 export interface SandboxLifecycleOptions extends PodWorkerOptions {
   /** Returns the current state of the pod. */

@@ -1,7 +1,7 @@
 import { RESTART_POLICY, SERVICE_REVISION } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { containerSecurity, containerUser, ignoredSecurityFields } from "./security-context.js";
+import { containerSecurity, containerUser, ignoredSecurityFields } from "./security-context.ts";
 
 type PodContext = NonNullable<Pod["spec"]>["securityContext"];
 type OwnContext = Container["securityContext"];

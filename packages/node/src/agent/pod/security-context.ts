@@ -12,15 +12,15 @@ import {
   SERVICE_REVISION,
 } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import type { RuntimeImage } from "../runtime/image-service.js";
+import type { RuntimeImage } from "../runtime/image-service.ts";
 import type {
   ContainerSecurity,
   ContainerUser,
   SecurityProfile,
-} from "../runtime/model/container-config.js";
-import { RuntimeError } from "../runtime/runtime.js";
-import type { PodEvent } from "./pod-event.js";
-import { readContainerAnnotation } from "./read-annotation.js";
+} from "../runtime/model/container-config.ts";
+import { RuntimeError } from "../runtime/runtime.ts";
+import type { PodEvent } from "./pod-event.ts";
+import { readContainerAnnotation } from "./read-annotation.ts";
 
 /**
  * Returns the user that a container runs as. The container's fields override the pod's, and both

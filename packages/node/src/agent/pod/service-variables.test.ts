@@ -2,7 +2,7 @@ import type { Stored } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
-import { serviceVariables } from "./service-variables.js";
+import { serviceVariables } from "./service-variables.ts";
 
 const service = (namespace: string, name: string, clusterIP: string): Stored<Service> =>
   asStored({

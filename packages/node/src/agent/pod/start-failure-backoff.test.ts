@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { startFailureDelayMs } from "./start-failure-backoff.js";
+import { startFailureDelayMs } from "./start-failure-backoff.ts";
 
 describe("the backoff of failed starts", () => {
   it("starts at the first failure if no process was started", () => {

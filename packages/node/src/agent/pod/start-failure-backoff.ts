@@ -3,8 +3,8 @@
  * 10 s, doubled each time up to 5 min. Pure.
  */
 import { backoffMs } from "@sagong/base";
-import type { StartFailure } from "./pod-observation.js";
-import { RESTART_BACKOFF } from "./restart-backoff.js";
+import type { StartFailure } from "./pod-observation.ts";
+import { RESTART_BACKOFF } from "./restart-backoff.ts";
 
 /**
  * Returns the delay after `failures` consecutive starts that failed before a process existed. If

@@ -5,12 +5,12 @@ import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { PodSandboxConfig } from "../runtime/model/pod-sandbox.js";
-import type { ContainerRuntime, RuntimeFeatures } from "../runtime/runtime.js";
-import type { HostProcessVerdict } from "./node-context.js";
-import type { PodEvent } from "./pod-event.js";
-import { startPodSandbox } from "./start-pod-sandbox.js";
-import { UserRanges } from "./user-ranges.js";
+import type { PodSandboxConfig } from "../runtime/model/pod-sandbox.ts";
+import type { ContainerRuntime, RuntimeFeatures } from "../runtime/runtime.ts";
+import type { HostProcessVerdict } from "./node-context.ts";
+import type { PodEvent } from "./pod-event.ts";
+import { startPodSandbox } from "./start-pod-sandbox.ts";
+import { UserRanges } from "./user-ranges.ts";
 
 let dir: string;
 beforeEach(() => {

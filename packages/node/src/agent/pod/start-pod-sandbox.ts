@@ -2,20 +2,20 @@
 import { allContainers, qosClass, type Stored } from "@sagong/api";
 import { HOST_GATEWAY, HOSTNAME, JOIN_NETWORK, NAMES, OFFER_NETWORK } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { handlerOf } from "../runtime/combined-runtime.js";
-import type { PodSandboxConfig, PortMapping } from "../runtime/model/pod-sandbox.js";
-import { type ContainerRuntime, RuntimeError, type RuntimeFeatures } from "../runtime/runtime.js";
-import { hasOnlyHostImages } from "./choose-runtime-handler.js";
-import { findHandler, type HandlerSources } from "./find-handler.js";
-import { machineDns } from "./names/machine-dns.js";
-import { podDns } from "./names/pod-dns.js";
-import type { NodeContext } from "./node-context.js";
-import type { PodEventSink } from "./pod-event.js";
-import { podHostname } from "./pod-hostname.js";
-import { savePod } from "./pod-record.js";
-import { podLimits } from "./resize/resource-limits.js";
-import { ignoredSecurityFields, notAppliedWarning } from "./security-context.js";
-import type { UserRanges } from "./user-ranges.js";
+import { handlerOf } from "../runtime/combined-runtime.ts";
+import type { PodSandboxConfig, PortMapping } from "../runtime/model/pod-sandbox.ts";
+import { type ContainerRuntime, RuntimeError, type RuntimeFeatures } from "../runtime/runtime.ts";
+import { hasOnlyHostImages } from "./choose-runtime-handler.ts";
+import { findHandler, type HandlerSources } from "./find-handler.ts";
+import { machineDns } from "./names/machine-dns.ts";
+import { podDns } from "./names/pod-dns.ts";
+import type { NodeContext } from "./node-context.ts";
+import type { PodEventSink } from "./pod-event.ts";
+import { podHostname } from "./pod-hostname.ts";
+import { savePod } from "./pod-record.ts";
+import { podLimits } from "./resize/resource-limits.ts";
+import { ignoredSecurityFields, notAppliedWarning } from "./security-context.ts";
+import type { UserRanges } from "./user-ranges.ts";
 
 export interface SandboxContext {
   readonly podDir: string;

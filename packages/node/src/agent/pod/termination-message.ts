@@ -7,10 +7,10 @@
 import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { makePublicFolder } from "../folder-access.js";
-import type { Mount } from "../runtime/model/container-config.js";
-import type { ContainerState } from "../runtime/model/container-state.js";
-import { lastLogLines, readFileTail } from "./last-log-lines.js";
+import { makePublicFolder } from "../folder-access.ts";
+import type { Mount } from "../runtime/model/container-config.ts";
+import type { ContainerState } from "../runtime/model/container-state.ts";
+import { lastLogLines, readFileTail } from "./last-log-lines.ts";
 
 export interface TerminationContext {
   readonly pod: Pod;

@@ -2,9 +2,9 @@
 import { allContainers, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText, type Logger } from "@sagong/base";
-import type { ContainerState } from "../runtime/model/container-state.js";
-import { isAttempt } from "./pod-observation.js";
-import { terminationMessage } from "./termination-message.js";
+import type { ContainerState } from "../runtime/model/container-state.ts";
+import { isAttempt } from "./pod-observation.ts";
+import { terminationMessage } from "./termination-message.ts";
 
 export class TerminationMessages {
   readonly #podDir: string;

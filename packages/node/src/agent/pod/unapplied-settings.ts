@@ -1,7 +1,7 @@
 /** Events about settings of a container that depend on how the node runs it. Pure. */
 import type { Container } from "@sagong/api/gen/core-v1";
 import { isLoopback } from "@sagong/api/meta";
-import type { PodEvent } from "./pod-event.js";
+import type { PodEvent } from "./pod-event.ts";
 
 export function unappliedSettingWarnings(
   container: Container,

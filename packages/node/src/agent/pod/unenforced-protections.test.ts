@@ -1,7 +1,7 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import type { ContainerConfig } from "../runtime/model/container-config.js";
-import { checkHostProtections } from "./unenforced-protections.js";
+import type { ContainerConfig } from "../runtime/model/container-config.ts";
+import { checkHostProtections } from "./unenforced-protections.ts";
 
 const volumes = [
   { name: "data", persistentVolumeClaim: { claimName: "data" } },

@@ -7,9 +7,9 @@
  */
 import { isHostImage } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import type { ContainerConfig } from "../runtime/model/container-config.js";
-import { configError, type RuntimeFeatures } from "../runtime/runtime.js";
-import { isAgentWrittenVolume } from "./volumes/container-mounts.js";
+import type { ContainerConfig } from "../runtime/model/container-config.ts";
+import { configError, type RuntimeFeatures } from "../runtime/runtime.ts";
+import { isAgentWrittenVolume } from "./volumes/container-mounts.ts";
 
 /**
  * Throws `RuntimeError` if the container must not start. Otherwise returns the read-only mounts

@@ -1,11 +1,11 @@
 /** Tests how a user name in the pod's annotations becomes the ids that a runtime uses. */
 import type { Container, Pod, PodSecurityContext } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { chooseUser } from "../runtime/cri/choose-user.js";
-import type { ContainerConfig, ContainerUser } from "../runtime/model/container-config.js";
-import { imageUser } from "../runtime/oci/spec/image-user.js";
-import { refuseUserNames } from "../runtime/process/process-user.js";
-import { containerUser } from "./security-context.js";
+import { chooseUser } from "../runtime/cri/choose-user.ts";
+import type { ContainerConfig, ContainerUser } from "../runtime/model/container-config.ts";
+import { imageUser } from "../runtime/oci/spec/image-user.ts";
+import { refuseUserNames } from "../runtime/process/process-user.ts";
+import { containerUser } from "./security-context.ts";
 
 const FILES = {
   passwd: "root:x:0:0::/root:\nweb:x:101:102::/home/web:\n",

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { IdRange, PodSandbox } from "../runtime/model/pod-sandbox.js";
-import { UserRanges } from "./user-ranges.js";
+import type { IdRange, PodSandbox } from "../runtime/model/pod-sandbox.ts";
+import { UserRanges } from "./user-ranges.ts";
 
 const sandbox = (uid: string, userNamespace: IdRange): PodSandbox => ({
   id: uid,

@@ -5,8 +5,8 @@
  */
 import { createHash } from "node:crypto";
 import { Mutex } from "@sagong/base";
-import type { IdRange } from "../runtime/model/pod-sandbox.js";
-import type { ContainerRuntime } from "../runtime/runtime.js";
+import type { IdRange } from "../runtime/model/pod-sandbox.ts";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
 
 /**
  * Size of a range, as in the kubelet. Kubernetes' validation allows runAsUser up to this value in

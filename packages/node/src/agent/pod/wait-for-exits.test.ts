@@ -1,8 +1,8 @@
 import { VirtualClock } from "@sagong/base";
 import { advanceClock } from "@sagong/insight/fork";
 import { describe, expect, it } from "vitest";
-import type { ContainerState } from "../runtime/model/container-state.js";
-import { waitForExits } from "./wait-for-exits.js";
+import type { ContainerState } from "../runtime/model/container-state.ts";
+import { waitForExits } from "./wait-for-exits.ts";
 
 /** Waits up to 30 seconds for the containers a and b. */
 function startWait() {

@@ -1,5 +1,5 @@
 import { type Clock, sleep } from "@sagong/base";
-import type { ContainerRuntime } from "../runtime/runtime.js";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
 
 export interface ExitWait {
   readonly runtime: Pick<ContainerRuntime, "listContainers" | "onChange">;

@@ -2,9 +2,9 @@
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
-import type { NodeDevices } from "../devices/node-devices.js";
-import type { PodDevices } from "../pod/node-context.js";
-import type { NodeStorage } from "../storage/node-storage.js";
+import type { NodeDevices } from "../devices/node-devices.ts";
+import type { PodDevices } from "../pod/node-context.ts";
+import type { NodeStorage } from "../storage/node-storage.ts";
 
 export interface DriverResourcesDependencies {
   readonly clock: Clock;

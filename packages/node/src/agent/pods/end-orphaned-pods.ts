@@ -7,21 +7,21 @@ import { join, resolve } from "node:path";
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, delay, type Logger, type Random } from "@sagong/base";
-import { specGracePeriodMs } from "../pod/grace-period.js";
-import { ImageAccess } from "../pod/images/image-access.js";
-import { ImagePuller } from "../pod/images/image-puller.js";
-import { restorePod } from "../pod/pod-record.js";
-import { PodWorker } from "../pod/pod-worker.js";
-import { PortWatch } from "../pod/ports/port-watch.js";
-import { ProbeMetrics } from "../pod/probes/probe-metrics.js";
-import { UserRanges } from "../pod/user-ranges.js";
-import { VolumeError } from "../pod/volumes/volume-context.js";
-import type { ContainerState } from "../runtime/model/container-state.js";
-import type { PodSandbox } from "../runtime/model/pod-sandbox.js";
-import type { PodNetworkOptions } from "../runtime/network/open-network.js";
-import { openNodeRuntime } from "../runtime/open-runtime.js";
-import type { ContainerRuntime } from "../runtime/runtime.js";
-import { unmountVolumes } from "./unmount-volumes.js";
+import { specGracePeriodMs } from "../pod/grace-period.ts";
+import { ImageAccess } from "../pod/images/image-access.ts";
+import { ImagePuller } from "../pod/images/image-puller.ts";
+import { restorePod } from "../pod/pod-record.ts";
+import { PodWorker } from "../pod/pod-worker.ts";
+import { PortWatch } from "../pod/ports/port-watch.ts";
+import { ProbeMetrics } from "../pod/probes/probe-metrics.ts";
+import { UserRanges } from "../pod/user-ranges.ts";
+import { VolumeError } from "../pod/volumes/volume-context.ts";
+import type { ContainerState } from "../runtime/model/container-state.ts";
+import type { PodSandbox } from "../runtime/model/pod-sandbox.ts";
+import type { PodNetworkOptions } from "../runtime/network/open-network.ts";
+import { openNodeRuntime } from "../runtime/open-runtime.ts";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
+import { unmountVolumes } from "./unmount-volumes.ts";
 
 export interface OrphanedPodsOptions {
   /** Data folder of a node agent that is not running. */

@@ -3,8 +3,8 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { describe, expect, it, vi } from "vitest";
-import { HostProcessGate } from "./host-process-gate.js";
-import { RECHECK_MS, stopForbiddenProcesses } from "./stop-forbidden-processes.js";
+import { HostProcessGate } from "./host-process-gate.ts";
+import { RECHECK_MS, stopForbiddenProcesses } from "./stop-forbidden-processes.ts";
 
 const pod = (uid: string): Stored<Pod> =>
   asStored({

@@ -6,9 +6,9 @@ import { PODS } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import type { HostProcessVerdict } from "../pod/node-context.js";
-import type { HostProcessPolicy } from "../runtime/runtime-kind.js";
-import { buildDryRunPod, enforcedLevelOf } from "./host-process-check.js";
+import type { HostProcessVerdict } from "../pod/node-context.ts";
+import type { HostProcessPolicy } from "../runtime/runtime-kind.ts";
+import { buildDryRunPod, enforcedLevelOf } from "./host-process-check.ts";
 
 export interface HostProcessGateDependencies {
   readonly client: Pick<ObjectClient, "create">;

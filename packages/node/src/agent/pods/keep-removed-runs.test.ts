@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { expect, it, onTestFinished } from "vitest";
-import { KeptLogs } from "../logs/kept-logs.js";
-import type { ContainerRuntime } from "../runtime/runtime.js";
-import { keepRemovedRuns } from "./keep-removed-runs.js";
+import { KeptLogs } from "../logs/kept-logs.ts";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
+import { keepRemovedRuns } from "./keep-removed-runs.ts";
 
 it("keepRemovedRuns() replaces the log of an earlier run by its last lines", async () => {
   const dataDir = mkdtempSync(join(tmpdir(), "sagong-kept-"));

@@ -1,9 +1,9 @@
 /** Saves the last lines of each container before a runtime removes it. It works with any runtime. */
-import { isAttempt } from "../pod/pod-observation.js";
-import type { ContainerState } from "../runtime/model/container-state.js";
-import type { ContainerRuntime } from "../runtime/runtime.js";
-import type { KeptLogs } from "../logs/kept-logs.js";
-import { removeLogFiles } from "../logs/open-log-files.js";
+import { isAttempt } from "../pod/pod-observation.ts";
+import type { ContainerState } from "../runtime/model/container-state.ts";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
+import type { KeptLogs } from "../logs/kept-logs.ts";
+import { removeLogFiles } from "../logs/open-log-files.ts";
 
 export function keepRemovedRuns(runtime: ContainerRuntime, kept: KeptLogs): ContainerRuntime {
   const keep = async (

@@ -1,18 +1,18 @@
 /** Creates the pods of an agent, with the node's settings and everything that pods refer to. */
 import { hostname } from "node:os";
 import { NODES } from "@sagong/api";
-import type { NodeAgentDependencies, NodeAgentOptions } from "../agent-options.js";
-import { findInaccessibleFolder } from "../folder-access.js";
-import { type NodeFacts, nodeObject, nodeResources, nodeStatus } from "../node-object.js";
-import type { AgentParts } from "../open-parts.js";
-import type { NodeContext } from "../pod/node-context.js";
-import { NO_PRESSURE } from "../pressure/node-pressure.js";
-import type { DriverResources } from "./driver-resources.js";
-import { readStoppedContainers } from "./stopped-containers.js";
-import { HostProcessGate } from "./host-process-gate.js";
-import { keepRemovedRuns } from "./keep-removed-runs.js";
-import { NodePods } from "./node-pods.js";
-import { podReferences } from "./pod-references.js";
+import type { NodeAgentDependencies, NodeAgentOptions } from "../agent-options.ts";
+import { findInaccessibleFolder } from "../folder-access.ts";
+import { type NodeFacts, nodeObject, nodeResources, nodeStatus } from "../node-object.ts";
+import type { AgentParts } from "../open-parts.ts";
+import type { NodeContext } from "../pod/node-context.ts";
+import { NO_PRESSURE } from "../pressure/node-pressure.ts";
+import type { DriverResources } from "./driver-resources.ts";
+import { readStoppedContainers } from "./stopped-containers.ts";
+import { HostProcessGate } from "./host-process-gate.ts";
+import { keepRemovedRuns } from "./keep-removed-runs.ts";
+import { NodePods } from "./node-pods.ts";
+import { podReferences } from "./pod-references.ts";
 
 export interface PodsParts extends Omit<NodeAgentDependencies, "metrics"> {
   readonly parts: AgentParts;

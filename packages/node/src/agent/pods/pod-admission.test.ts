@@ -2,8 +2,8 @@ import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { expect, it } from "vitest";
-import type { Refusal } from "../pod/admit-pod.js";
-import { PodAdmission } from "./pod-admission.js";
+import type { Refusal } from "../pod/admit-pod.ts";
+import { PodAdmission } from "./pod-admission.ts";
 
 const nodeInZone = (zone: string): Node => ({ metadata: { name: "n", labels: { zone } } });
 const pod = (uid: string, zone: string): Stored<Pod> =>

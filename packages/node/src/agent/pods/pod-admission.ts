@@ -6,7 +6,7 @@
 import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { TaskGroup } from "@sagong/base";
-import type { Refusal } from "../pod/admit-pod.js";
+import type { Refusal } from "../pod/admit-pod.ts";
 
 export interface PodAdmissionDependencies {
   /** Decides using `node` if it is given, and the cached node otherwise. */

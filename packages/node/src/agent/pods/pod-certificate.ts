@@ -10,8 +10,8 @@ import { Backoff, type BackoffPolicy, type Clock, delay, errorText } from "@sago
 import type { ObjectClient } from "@sagong/client";
 import { type EventRecorder, referenceTo } from "@sagong/client/controller";
 import { type KeyPair, normalizeCertificates } from "@sagong/client/pki";
-import { VolumeError } from "../pod/volumes/volume-context.js";
-import { type OpenRequest, requestPodCertificate } from "./request-pod-certificate.js";
+import { VolumeError } from "../pod/volumes/volume-context.ts";
+import { type OpenRequest, requestPodCertificate } from "./request-pod-certificate.ts";
 
 export interface PodCertificateDependencies {
   readonly client: ObjectClient;

@@ -14,18 +14,18 @@ import { backoffMs, type BackoffPolicy, type Clock, delay, type Logger } from "@
 import type { ObjectClient } from "@sagong/client";
 import type { EventRecorder } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
-import type { DockerConfig } from "../../images/registry-client/credentials.js";
-import type { NodeDevices } from "../devices/node-devices.js";
-import { machineCredentials } from "../pod/images/machine-credentials.js";
-import type { PodSources } from "../pod/node-context.js";
-import { RuntimeError } from "../runtime/runtime.js";
-import { failureText } from "../sent-images/failure-text.js";
-import type { SentImages } from "../sent-images/sent-images.js";
-import type { NodeStorage } from "../storage/node-storage.js";
-import type { HostProcessGate } from "./host-process-gate.js";
-import { PodCertificate } from "./pod-certificate.js";
-import type { TokenManager } from "./token-manager.js";
-import type { TrustBundles } from "./trust-bundles.js";
+import type { DockerConfig } from "../../images/registry-client/credentials.ts";
+import type { NodeDevices } from "../devices/node-devices.ts";
+import { machineCredentials } from "../pod/images/machine-credentials.ts";
+import type { PodSources } from "../pod/node-context.ts";
+import { RuntimeError } from "../runtime/runtime.ts";
+import { failureText } from "../sent-images/failure-text.ts";
+import type { SentImages } from "../sent-images/sent-images.ts";
+import type { NodeStorage } from "../storage/node-storage.ts";
+import type { HostProcessGate } from "./host-process-gate.ts";
+import { PodCertificate } from "./pod-certificate.ts";
+import type { TokenManager } from "./token-manager.ts";
+import type { TrustBundles } from "./trust-bundles.ts";
 
 export interface PodReferencesParts {
   readonly client: ObjectClient;

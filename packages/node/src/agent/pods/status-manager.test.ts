@@ -4,7 +4,7 @@ import { silentLogger, VirtualClock } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { advanceClock, type MemoryCluster, openMemoryCluster, settle } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { StatusManager } from "./status-manager.js";
+import { StatusManager } from "./status-manager.ts";
 
 let clock: VirtualClock;
 let cluster: MemoryCluster;

@@ -21,8 +21,8 @@ import {
   TaskGroup,
 } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import { PASSING_CONDITIONS } from "../pod/pod-conditions.js";
-import { unreadyStatus } from "../pod/unready-status.js";
+import { PASSING_CONDITIONS } from "../pod/pod-conditions.ts";
+import { unreadyStatus } from "../pod/unready-status.ts";
 
 export interface StatusManagerDependencies {
   readonly client: ObjectClient;

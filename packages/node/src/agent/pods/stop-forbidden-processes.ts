@@ -6,8 +6,8 @@ import type { Stored } from "@sagong/api";
 import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, type Logger, sleep } from "@sagong/base";
-import type { HostProcessVerdict } from "../pod/node-context.js";
-import type { PodTermination } from "../pod/pod-observation.js";
+import type { HostProcessVerdict } from "../pod/node-context.ts";
+import type { PodTermination } from "../pod/pod-observation.ts";
 
 export interface ForbiddenProcessesDependencies {
   readonly clock: Clock;

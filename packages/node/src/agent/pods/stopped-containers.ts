@@ -3,8 +3,8 @@
  * if their restart policy says otherwise.
  */
 import { join } from "node:path";
-import { readRecordFile, writeRecordFile } from "../record-file.js";
-import type { ContainerState } from "../runtime/model/container-state.js";
+import { readRecordFile, writeRecordFile } from "../record-file.ts";
+import type { ContainerState } from "../runtime/model/container-state.ts";
 
 const FILE = "stopped-containers.json";
 

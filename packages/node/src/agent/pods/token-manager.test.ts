@@ -3,7 +3,7 @@ import type { TokenRequest } from "@sagong/api/gen/authentication-v1";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { expect, it } from "vitest";
-import { TokenManager } from "./token-manager.js";
+import { TokenManager } from "./token-manager.ts";
 
 const POD = { metadata: { namespace: "a", name: "web", uid: "1" }, spec: { containers: [] } };
 

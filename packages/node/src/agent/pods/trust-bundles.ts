@@ -7,7 +7,7 @@ import { errorText, untilAborted } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { Informer, type InformerDependencies } from "@sagong/client/informer";
 import { normalizeCertificates } from "@sagong/client/pki";
-import { VolumeError } from "../pod/volumes/volume-context.js";
+import { VolumeError } from "../pod/volumes/volume-context.ts";
 
 export class TrustBundles {
   readonly #client: ObjectClient;

@@ -7,8 +7,8 @@ import { staysOnFullDisk } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { canonicalQuantity, toWholeUnits } from "@sagong/api/meta";
 import { podRequests, priorityOf } from "@sagong/scheduler/framework";
-import type { Signal, Signals } from "../stats/signals.js";
-import { thresholdAmountOf, type Threshold } from "./thresholds.js";
+import type { Signal, Signals } from "../stats/signals.ts";
+import { thresholdAmountOf, type Threshold } from "./thresholds.ts";
 
 export interface PodUsage {
   readonly pod: Stored<Pod>;

@@ -1,7 +1,7 @@
 import type { Pod, PodSpec } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import type { PodDisk } from "../stats/pod-disks.js";
-import { findExceededLimit, hasStorageLimit } from "./ephemeral-storage-limits.js";
+import type { PodDisk } from "../stats/pod-disks.ts";
+import { findExceededLimit, hasStorageLimit } from "./ephemeral-storage-limits.ts";
 
 const MIB = 1024 * 1024;
 const folders = (sizes: Record<string, number>) =>

@@ -6,7 +6,7 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { toWholeUnits } from "@sagong/api/meta";
 import { podTotals } from "@sagong/api/types";
-import type { LocalLimit, PodDisk } from "../stats/pod-disks.js";
+import type { LocalLimit, PodDisk } from "../stats/pod-disks.ts";
 
 export interface ExceededLimit {
   readonly limit: LocalLimit;

@@ -8,11 +8,11 @@ import { qosClass, type Stored, tolerates } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
 import type { KubeletConfiguration } from "@sagong/client/agent";
-import type { Refusal } from "../pod/admit-pod.js";
-import type { PodTermination } from "../pod/pod-observation.js";
-import type { ContainerRuntime } from "../runtime/runtime.js";
-import { type LocalLimit, podDisks, type PodLocation } from "../stats/pod-disks.js";
-import type { Signal, Signals } from "../stats/signals.js";
+import type { Refusal } from "../pod/admit-pod.ts";
+import type { PodTermination } from "../pod/pod-observation.ts";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
+import { type LocalLimit, podDisks, type PodLocation } from "../stats/pod-disks.ts";
+import type { Signal, Signals } from "../stats/signals.ts";
 import {
   chooseVictim,
   evictionMessage,
@@ -20,16 +20,16 @@ import {
   isSpared,
   type PodUsage,
   RESOURCE_OF,
-} from "./choose-victim.js";
-import { findExceededLimit, hasStorageLimit } from "./ephemeral-storage-limits.js";
-import { NO_PRESSURE, type NodePressure, PRESSURE_CONDITIONS } from "./node-pressure.js";
-import { AT_START, evaluatePressure, withoutDiskTransition } from "./pressure-state.js";
+} from "./choose-victim.ts";
+import { findExceededLimit, hasStorageLimit } from "./ephemeral-storage-limits.ts";
+import { NO_PRESSURE, type NodePressure, PRESSURE_CONDITIONS } from "./node-pressure.ts";
+import { AT_START, evaluatePressure, withoutDiskTransition } from "./pressure-state.ts";
 import {
   defaultThresholds,
   type AmountOrShare,
   type Threshold,
   thresholdTexts,
-} from "./thresholds.js";
+} from "./thresholds.ts";
 
 export interface EvictionOptions {
   /** Default: the kubelet's signals with smaller thresholds. An empty list disables them. */

@@ -1,7 +1,7 @@
 /** Reads this machine's free resources. */
 import { statfsSync } from "node:fs";
-import { readProc, readProcBytes } from "../runtime/proc-files.js";
-import type { Signals } from "../stats/signals.js";
+import { readProc, readProcBytes } from "../runtime/proc-files.ts";
+import type { Signals } from "../stats/signals.ts";
 
 /** Values of the Node's pressure conditions. */
 export interface NodePressure {

@@ -3,9 +3,9 @@
  * condition stays set for a while after it was last observed, so that pods do not come and go with
  * a flapping condition. Pure.
  */
-import type { Signal, Signals } from "../stats/signals.js";
-import type { NodePressure } from "./node-pressure.js";
-import { thresholdAmountOf, type AmountOrShare, type Threshold } from "./thresholds.js";
+import type { Signal, Signals } from "../stats/signals.ts";
+import type { NodePressure } from "./node-pressure.ts";
+import { thresholdAmountOf, type AmountOrShare, type Threshold } from "./thresholds.ts";
 
 export interface PressureState {
   /** Maps each threshold to the time since which it has been crossed without interruption. */

@@ -3,21 +3,21 @@ import { STAYS_ON_FULL_DISK } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
-import type { Signals } from "../stats/signals.js";
-import { chooseVictim, evictionMessage, type PodUsage } from "./choose-victim.js";
+import type { Signals } from "../stats/signals.ts";
+import { chooseVictim, evictionMessage, type PodUsage } from "./choose-victim.ts";
 import {
   AT_START,
   evaluatePressure,
   type PressureEvaluation,
   withoutDiskTransition,
-} from "./pressure-state.js";
+} from "./pressure-state.ts";
 import {
   defaultThresholds,
   thresholdAmountOf,
   parseGracePeriods,
   parseMinimumReclaim,
   parseThresholds,
-} from "./thresholds.js";
+} from "./thresholds.ts";
 
 const MIB = 1024 * 1024;
 const memory = (available: number): Signals => ({

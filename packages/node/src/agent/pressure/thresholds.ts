@@ -1,7 +1,7 @@
 /** Parses eviction thresholds in the format of the kubelet's --eviction-hard and related flags. Pure. */
 import { bytesText, toWholeUnits } from "@sagong/api/meta";
 import { parseDurationMs } from "@sagong/base";
-import type { AvailableAndCapacity, Signal, Signals } from "../stats/signals.js";
+import type { AvailableAndCapacity, Signal, Signals } from "../stats/signals.ts";
 
 /** An absolute amount, or a share of the capacity. */
 export interface AmountOrShare {

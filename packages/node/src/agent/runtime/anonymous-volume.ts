@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { chmodSync, lstatSync, mkdirSync } from "node:fs";
 import { join, posix } from "node:path";
-import { RuntimeError } from "./runtime.js";
+import { RuntimeError } from "./runtime.ts";
 
 /** The outer folder keeps the machine's other users out. */
 const PRIVATE = 0o700;

@@ -5,10 +5,10 @@ import { seededRandom, silentLogger } from "@sagong/base";
 import { randomSeed, realClock } from "@sagong/base/real";
 import { PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-cluster";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { chooseRuntime, handlerOf } from "./combined-runtime.js";
-import type { PodSandboxConfig } from "./model/pod-sandbox.js";
-import { openProcessRuntime } from "./process/process-runtime.js";
-import type { ContainerRuntime } from "./runtime.js";
+import { chooseRuntime, handlerOf } from "./combined-runtime.ts";
+import type { PodSandboxConfig } from "./model/pod-sandbox.ts";
+import { openProcessRuntime } from "./process/process-runtime.ts";
+import type { ContainerRuntime } from "./runtime.ts";
 
 const pod = (uid: string, runtimeHandler?: string): PodSandboxConfig => ({
   namespace: "default",

@@ -4,27 +4,27 @@
  * handler that runs them, even if an older agent with a different first runtime created them.
  */
 import type { Duplex } from "node:stream";
-import type { ImageService } from "./image-service.js";
-import type { ContainerChange, ContainerConfig } from "./model/container-config.js";
-import type { ContainerState, ContainerUsage } from "./model/container-state.js";
+import type { ImageService } from "./image-service.ts";
+import type { ContainerChange, ContainerConfig } from "./model/container-config.ts";
+import type { ContainerState, ContainerUsage } from "./model/container-state.ts";
 import type {
   AttachRequest,
   ContainerStreams,
   ExecRequest,
   ExecResult,
   RemoteProcess,
-} from "./model/container-streams.js";
-import type { PodSandbox, PodSandboxConfig } from "./model/pod-sandbox.js";
-import type { Listener, PortOwner, PortAddress } from "./model/port-holders.js";
-import type { ResourceLimits } from "./model/resource-limits.js";
+} from "./model/container-streams.ts";
+import type { PodSandbox, PodSandboxConfig } from "./model/pod-sandbox.ts";
+import type { Listener, PortOwner, PortAddress } from "./model/port-holders.ts";
+import type { ResourceLimits } from "./model/resource-limits.ts";
 import {
   type ContainerRuntime,
   type PodAdmission,
   RuntimeError,
   type RuntimeFeatures,
   type RuntimeHandler,
-} from "./runtime.js";
-import type { PodNetworkSettings } from "./network/cni-config.js";
+} from "./runtime.ts";
+import type { PodNetworkSettings } from "./network/cni-config.ts";
 
 export interface CombinedRuntime {
   /** Handler name for this runtime, in addition to the runtime's own handlers. */

@@ -3,9 +3,9 @@
  * their changes.
  */
 import type { Random } from "@sagong/base";
-import type { ContainerState } from "./model/container-state.js";
-import type { RemoteProcess } from "./model/container-streams.js";
-import { RuntimeError } from "./runtime.js";
+import type { ContainerState } from "./model/container-state.ts";
+import type { RemoteProcess } from "./model/container-streams.ts";
+import { RuntimeError } from "./runtime.ts";
 
 export class ContainerTable<C extends { readonly state: ContainerState }> {
   /** Commands that run for connected clients, with the id of their container. */

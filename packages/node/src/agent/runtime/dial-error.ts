@@ -1,5 +1,5 @@
 /** Errors of TCP connections to pods. */
-import { RuntimeError } from "./runtime.js";
+import { RuntimeError } from "./runtime.ts";
 
 /** Returns Go's text for a connection error, because people search for it. Other errors keep Node's text. */
 export function dialError(error: Error, address: string): string {

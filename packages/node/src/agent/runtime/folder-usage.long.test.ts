@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { folderUsage } from "./folder-usage.js";
+import { folderUsage } from "./folder-usage.ts";
 
 it("counts a folder with 130,000 files", { timeout: 120_000 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "sagong-usage-"));

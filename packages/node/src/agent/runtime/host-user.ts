@@ -3,7 +3,7 @@
  * namespace, but its pods must still run as the user who started the agent. Pods therefore run in a
  * nested user namespace that contains only this user.
  */
-import type { ProcessUser } from "./model/container-state.js";
+import type { ProcessUser } from "./model/container-state.ts";
 
 /**
  * Variable that holds the agent's user and group outside its namespace, for example `1000:1000`.

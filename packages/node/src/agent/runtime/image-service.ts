@@ -3,7 +3,7 @@
  * with which credentials. The runtime stores the images and creates containers from them.
  */
 import type { HealthSettings } from "@sagong/api/extensions";
-import type { ImageStore } from "../../images/store/image-store.js";
+import type { ImageStore } from "../../images/store/image-store.ts";
 
 export interface ImageService {
   /** Folder with the pull records, shared by all nodes that have these images. */

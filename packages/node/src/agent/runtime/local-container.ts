@@ -3,11 +3,11 @@
  * complete state. This object is the agent's view of that state, and can be recreated from the
  * folder.
  */
-import { readGroup } from "./cgroups/pod-cgroups.js";
-import type { ContainerChange, ContainerConfig } from "./model/container-config.js";
-import type { ContainerState } from "./model/container-state.js";
-import type { AttachRequest, ContainerStreams } from "./model/container-streams.js";
-import { type ContainerRecord, phaseOf, saveRecord } from "./records/container-record.js";
+import { readGroup } from "./cgroups/pod-cgroups.ts";
+import type { ContainerChange, ContainerConfig } from "./model/container-config.ts";
+import type { ContainerState } from "./model/container-state.ts";
+import type { AttachRequest, ContainerStreams } from "./model/container-streams.ts";
+import { type ContainerRecord, phaseOf, saveRecord } from "./records/container-record.ts";
 
 export type ContainerEnd = Pick<ContainerRecord, "exitCode" | "reason" | "message">;
 

@@ -10,20 +10,20 @@ import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import { type Clock, type Logger, type Random, type Timer, untilNextPeriod } from "@sagong/base";
 import { removeTreeSync } from "@sagong/base/real";
-import { type PodCgroups, readGroup } from "./cgroups/pod-cgroups.js";
-import { ContainerTable, newRuntimeId } from "./container-table.js";
-import type { LocalContainer } from "./local-container.js";
-import type { ContainerChange } from "./model/container-config.js";
-import type { ContainerState } from "./model/container-state.js";
-import type { AttachRequest, ContainerStreams } from "./model/container-streams.js";
-import type { PodSandbox } from "./model/pod-sandbox.js";
-import type { ResourceLimits } from "./model/resource-limits.js";
-import type { PodNetwork } from "./network/pod-network.js";
-import { connectToPod } from "./process/connect-to-pod.js";
-import { portFinders, type SandboxProcesses } from "./process/ports/port-holders.js";
-import { type ContainerRuntime, type PodAdmission, RuntimeError } from "./runtime.js";
-import { PodSandboxes } from "./sandboxes/pod-sandboxes.js";
-import type { PodNetworkSettings } from "./network/cni-config.js";
+import { type PodCgroups, readGroup } from "./cgroups/pod-cgroups.ts";
+import { ContainerTable, newRuntimeId } from "./container-table.ts";
+import type { LocalContainer } from "./local-container.ts";
+import type { ContainerChange } from "./model/container-config.ts";
+import type { ContainerState } from "./model/container-state.ts";
+import type { AttachRequest, ContainerStreams } from "./model/container-streams.ts";
+import type { PodSandbox } from "./model/pod-sandbox.ts";
+import type { ResourceLimits } from "./model/resource-limits.ts";
+import type { PodNetwork } from "./network/pod-network.ts";
+import { connectToPod } from "./process/connect-to-pod.ts";
+import { portFinders, type SandboxProcesses } from "./process/ports/port-holders.ts";
+import { type ContainerRuntime, type PodAdmission, RuntimeError } from "./runtime.ts";
+import { PodSandboxes } from "./sandboxes/pod-sandboxes.ts";
+import type { PodNetworkSettings } from "./network/cni-config.ts";
 
 export interface LocalRuntimeOptions {
   /** Absolute path. */

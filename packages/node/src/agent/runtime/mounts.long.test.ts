@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseMountTable } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { isMounted, mayMount, mount, removeMountedFolder, unmountBelow } from "./mounts.js";
-import { whyNfsUnavailable, nfsRequest } from "../pod/volumes/nfs.js";
+import { isMounted, mayMount, mount, removeMountedFolder, unmountBelow } from "./mounts.ts";
+import { whyNfsUnavailable, nfsRequest } from "../pod/volumes/nfs.ts";
 
 let dir: string;
 beforeAll(() => {

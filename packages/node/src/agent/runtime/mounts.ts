@@ -6,7 +6,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { IS_LINUX, mountsBelow, removeTreeSync } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
-import { readOwnCapabilities } from "./proc-files.js";
+import { readOwnCapabilities } from "./proc-files.ts";
 
 /** Bit 21 of a process' effective capabilities (capabilities(7)). Needed for mounts and host names. */
 const CAP_SYS_ADMIN = 1n << 21n;

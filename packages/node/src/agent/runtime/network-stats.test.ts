@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { networkStats } from "./network-stats.js";
+import { networkStats } from "./network-stats.ts";
 
 it("networkStats() reads the traffic of each interface except loopback", () => {
   const text = `Inter-|   Receive                                                |  Transmit

@@ -1,6 +1,6 @@
 /** Network counters of the machine and of pods, per interface (proc(5), /proc/net/dev). */
 import type { InterfaceStats } from "@sagong/client/agent";
-import { hasOwnNetwork, readProc } from "./proc-files.js";
+import { hasOwnNetwork, readProc } from "./proc-files.ts";
 
 /** An interface's counters, including counters that `/stats/summary` omits. */
 export interface InterfaceCounters extends InterfaceStats {

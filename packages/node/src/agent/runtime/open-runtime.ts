@@ -5,19 +5,19 @@
 import { join, resolve } from "node:path";
 import { PROCESS_HANDLER } from "@sagong/api/extensions";
 import type { Clock, Logger, Random } from "@sagong/base";
-import type { NetworkList, PodNetworkSettings } from "./network/cni-config.js";
-import { nodeNetworkList } from "./network/cni-network.js";
-import { openPodNetwork, type PodNetworkOptions } from "./network/open-network.js";
-import { shareNetwork } from "./network/shared-network.js";
-import { whyOciUnavailable } from "./oci/requirements.js";
+import type { NetworkList, PodNetworkSettings } from "./network/cni-config.ts";
+import { nodeNetworkList } from "./network/cni-network.ts";
+import { openPodNetwork, type PodNetworkOptions } from "./network/open-network.ts";
+import { shareNetwork } from "./network/shared-network.ts";
+import { whyOciUnavailable } from "./oci/requirements.ts";
 
-import { chooseRuntime } from "./combined-runtime.js";
-import type { ProcessUser } from "./model/container-state.js";
-import { openProcessRuntime } from "./process/process-runtime.js";
-import type { HostSecrets } from "./process/view/host-secrets.js";
-import { whyUserNamespaceUnavailable } from "./rootless/entrance.js";
-import type { ContainerRuntime } from "./runtime.js";
-import type { RequestedRuntime } from "./runtime-kind.js";
+import { chooseRuntime } from "./combined-runtime.ts";
+import type { ProcessUser } from "./model/container-state.ts";
+import { openProcessRuntime } from "./process/process-runtime.ts";
+import type { HostSecrets } from "./process/view/host-secrets.ts";
+import { whyUserNamespaceUnavailable } from "./rootless/entrance.ts";
+import type { ContainerRuntime } from "./runtime.ts";
+import type { RequestedRuntime } from "./runtime-kind.ts";
 
 export interface NodeRuntimeOptions extends RequestedRuntime {
   readonly rootDir: string;
@@ -77,7 +77,7 @@ export async function openNodeRuntime(
   const choices = [{ handler: PROCESS_HANDLER, runtime: processes }];
   // Loaded only if needed.
   if (hasOci) {
-    const { openOciRuntime } = await import("./oci/oci-runtime.js");
+    const { openOciRuntime } = await import("./oci/oci-runtime.ts");
     const place = { ...options, rootDir: join(rootDir, "oci"), network: second };
     choices.push({ handler: "oci", runtime: await openOciRuntime(place, dependencies) });
   }
@@ -87,7 +87,7 @@ export async function openNodeRuntime(
         "--registry-mirror and --insecure-registry do not apply to containerd or CRI-O: configure the registries there",
       );
     }
-    const { openCriRuntime } = await import("./cri/cri-runtime.js");
+    const { openCriRuntime } = await import("./cri/cri-runtime.ts");
     const networkDir = join(rootDir, "network");
     const nodeNetwork = (settings: PodNetworkSettings): NetworkList =>
       nodeNetworkList(networkDir, settings);

@@ -1,5 +1,5 @@
 /** The kinds of container runtimes that a node can use. */
-import type { RegistrySettings } from "../../images/registry-client/registry-settings.js";
+import type { RegistrySettings } from "../../images/registry-client/registry-settings.ts";
 
 /** Values of `--container-runtime`. */
 export const RUNTIME_KINDS = ["auto", "process", "oci", "cri"] as const;

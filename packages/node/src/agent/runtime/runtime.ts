@@ -5,20 +5,20 @@
  * and has no `images`. The arguments and results of the operations are in `model/`.
  */
 import type { Duplex } from "node:stream";
-import type { ImageService } from "./image-service.js";
-import type { ContainerChange, ContainerConfig } from "./model/container-config.js";
-import type { ContainerState, ContainerUsage } from "./model/container-state.js";
+import type { ImageService } from "./image-service.ts";
+import type { ContainerChange, ContainerConfig } from "./model/container-config.ts";
+import type { ContainerState, ContainerUsage } from "./model/container-state.ts";
 import type {
   AttachRequest,
   ContainerStreams,
   ExecRequest,
   ExecResult,
   RemoteProcess,
-} from "./model/container-streams.js";
-import type { PodSandbox, PodSandboxConfig } from "./model/pod-sandbox.js";
-import type { Listener, PortOwner, PortAddress } from "./model/port-holders.js";
-import type { ResourceLimits } from "./model/resource-limits.js";
-import type { PodNetworkSettings } from "./network/cni-config.js";
+} from "./model/container-streams.ts";
+import type { PodSandbox, PodSandboxConfig } from "./model/pod-sandbox.ts";
+import type { Listener, PortOwner, PortAddress } from "./model/port-holders.ts";
+import type { ResourceLimits } from "./model/resource-limits.ts";
+import type { PodNetworkSettings } from "./network/cni-config.ts";
 
 /** Features and images for pods whose RuntimeClass names the handler. */
 export interface RuntimeHandler {

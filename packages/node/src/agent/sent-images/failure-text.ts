@@ -1,6 +1,6 @@
 import { MESSAGE_PARTS } from "@sagong/api";
 import { errorText, hasCode } from "@sagong/base";
-import { DiskFullError } from "../../images/image-error.js";
+import { DiskFullError } from "../../images/image-error.ts";
 
 /** The message of an error. A full disk is named first, whichever step has met it. */
 export function failureText(error: unknown): string {

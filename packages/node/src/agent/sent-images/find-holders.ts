@@ -5,8 +5,8 @@ import type { Node } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
 import type { ObjectClient } from "@sagong/client";
 import { type AgentAddress, agentAddress } from "@sagong/client/agent";
-import type { ImageSource } from "../../images/pull/image-source.js";
-import { NodeSource, type NodeSourceDependencies } from "./node-source.js";
+import type { ImageSource } from "../../images/pull/image-source.ts";
+import { NodeSource, type NodeSourceDependencies } from "./node-source.ts";
 
 export interface HolderSearch extends NodeSourceDependencies {
   readonly client: ObjectClient;

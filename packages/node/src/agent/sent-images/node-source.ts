@@ -7,11 +7,11 @@ import { MESSAGE_PARTS } from "@sagong/api";
 import { imageActionPath } from "@sagong/api/extensions";
 import { type Clock, errorText } from "@sagong/base";
 import { type AgentAddress, type NodeClient, requestAgent } from "@sagong/client/agent";
-import { MANIFEST_BYTES_MAX } from "../../images/format/manifest.js";
-import { ImageError, NoConnectionError } from "../../images/image-error.js";
-import type { ImageSource } from "../../images/pull/image-source.js";
-import { readResponseBody } from "../../images/registry-client/http-client.js";
-import type { FoundBlob } from "../../images/registry-client/registry-client.js";
+import { MANIFEST_BYTES_MAX } from "../../images/format/manifest.ts";
+import { ImageError, NoConnectionError } from "../../images/image-error.ts";
+import type { ImageSource } from "../../images/pull/image-source.ts";
+import { readResponseBody } from "../../images/registry-client/http-client.ts";
+import type { FoundBlob } from "../../images/registry-client/registry-client.ts";
 
 export interface NodeSourceDependencies {
   readonly clock: Clock;

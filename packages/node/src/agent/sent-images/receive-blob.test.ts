@@ -5,9 +5,9 @@ import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { realClock } from "@sagong/base/real";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { digestOf } from "../../images/format/digest.js";
-import { ImageStore } from "../../images/store/image-store.js";
-import { receiveBlob } from "./receive-blob.js";
+import { digestOf } from "../../images/format/digest.ts";
+import { ImageStore } from "../../images/store/image-store.ts";
+import { receiveBlob } from "./receive-blob.ts";
 
 const clock = realClock();
 const CONTENT = Buffer.from("0123456789");

@@ -6,9 +6,9 @@ import { type Readable, pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
 import type { MissingBlob } from "@sagong/api/extensions";
 import { type Clock, errorText } from "@sagong/base";
-import { ImageError } from "../../images/image-error.js";
-import type { ImageStore } from "../../images/store/image-store.js";
-import type { IncomingBlob } from "../../images/store/incoming-blob.js";
+import { ImageError } from "../../images/image-error.ts";
+import type { ImageStore } from "../../images/store/image-store.ts";
+import type { IncomingBlob } from "../../images/store/incoming-blob.ts";
 
 export interface BlobUpload extends MissingBlob {
   /** The content from `offset` on. */

@@ -19,17 +19,17 @@ import type { Namespace } from "@sagong/api/gen/core-v1";
 import type { Clock, Random } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { NodeClient } from "@sagong/client/agent";
-import { hostPlatform, platformText } from "../../images/format/platform.js";
-import { ImageError } from "../../images/image-error.js";
-import type { ImageSource } from "../../images/pull/image-source.js";
-import { pullFromSource } from "../../images/pull/pull-image.js";
-import type { ImageStore } from "../../images/store/image-store.js";
-import { requireSpace } from "../../images/store/require-space.js";
-import type { LocalImages } from "../runtime/image-service.js";
-import type { ContainerRuntime } from "../runtime/runtime.js";
-import { failureText } from "./failure-text.js";
-import { findHolders } from "./find-holders.js";
-import { type BlobUpload, receiveBlob } from "./receive-blob.js";
+import { hostPlatform, platformText } from "../../images/format/platform.ts";
+import { ImageError } from "../../images/image-error.ts";
+import type { ImageSource } from "../../images/pull/image-source.ts";
+import { pullFromSource } from "../../images/pull/pull-image.ts";
+import type { ImageStore } from "../../images/store/image-store.ts";
+import { requireSpace } from "../../images/store/require-space.ts";
+import type { LocalImages } from "../runtime/image-service.ts";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
+import { failureText } from "./failure-text.ts";
+import { findHolders } from "./find-holders.ts";
+import { type BlobUpload, receiveBlob } from "./receive-blob.ts";
 
 export interface SentImagesDependencies {
   readonly client: ObjectClient;

@@ -15,10 +15,10 @@ import {
 } from "@sagong/api/extensions";
 import { type Clock, isRecord, limitJsonDepth, type Timer } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
-import { checkDigest } from "../../images/format/digest.js";
-import { ImageError, type ImageErrorReason } from "../../images/image-error.js";
-import { failureText, isDiskFull } from "./failure-text.js";
-import type { SentImages } from "./sent-images.js";
+import { checkDigest } from "../../images/format/digest.ts";
+import { ImageError, type ImageErrorReason } from "../../images/image-error.ts";
+import { failureText, isDiskFull } from "./failure-text.ts";
+import type { SentImages } from "./sent-images.ts";
 
 export interface ImageRouteDependencies {
   readonly images: SentImages;

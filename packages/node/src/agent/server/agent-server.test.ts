@@ -13,12 +13,12 @@ import type { ObjectClient } from "@sagong/client";
 import { type ClusterPki, openPki } from "@sagong/client/pki";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { ContainerRuntime } from "../runtime/runtime.js";
-import { AgentAccess } from "./agent-access.js";
-import { AgentServer } from "./agent-server.js";
-import { listRunningPods } from "./list-running-pods.js";
-import { serveLogFolder } from "./serve-log-folder.js";
-import { StreamServer } from "./streams/stream-server.js";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
+import { AgentAccess } from "./agent-access.ts";
+import { AgentServer } from "./agent-server.ts";
+import { listRunningPods } from "./list-running-pods.ts";
+import { serveLogFolder } from "./serve-log-folder.ts";
+import { StreamServer } from "./streams/stream-server.ts";
 
 const folder = mkdtempSync(`${tmpdir()}/sagong-agent-server-`);
 let pki: ClusterPki;

@@ -21,17 +21,17 @@ import {
 } from "@sagong/client/agent";
 import { type FlagTexts, listen, type ListeningServer, ZPages } from "@sagong/client/controller";
 import { closeIfNotYetValid, UPGRADE_HEAD_BYTES_MAX } from "@sagong/rpc";
-import type { PodRequest } from "../find-pod.js";
-import { parseLogQuery, parseRunQuery } from "../logs/log-query.js";
-import type { PodCheck } from "../pod-check/pod-check.js";
-import { resourceMetrics } from "../stats/agent-metrics.js";
-import type { FoundListeners } from "../stats/pod-listeners.js";
-import type { DriverRelay } from "../storage/csi/driver-relay.js";
-import type { AgentAccess } from "./agent-access.js";
-import type { ContainerLog, LogRequest } from "./container-logs.js";
-import { sendLog } from "./send-log.js";
-import type { StreamServer } from "./streams/stream-server.js";
-import { refuse } from "./streams/upgrade.js";
+import type { PodRequest } from "../find-pod.ts";
+import { parseLogQuery, parseRunQuery } from "../logs/log-query.ts";
+import type { PodCheck } from "../pod-check/pod-check.ts";
+import { resourceMetrics } from "../stats/agent-metrics.ts";
+import type { FoundListeners } from "../stats/pod-listeners.ts";
+import type { DriverRelay } from "../storage/csi/driver-relay.ts";
+import type { AgentAccess } from "./agent-access.ts";
+import type { ContainerLog, LogRequest } from "./container-logs.ts";
+import { sendLog } from "./send-log.ts";
+import type { StreamServer } from "./streams/stream-server.ts";
+import { refuse } from "./streams/upgrade.ts";
 
 export interface AgentServerOptions {
   readonly host: string;

@@ -1,7 +1,7 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { findContainerLog } from "./container-logs.js";
-import type { ContainerRuntime } from "../runtime/runtime.js";
+import { findContainerLog } from "./container-logs.ts";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
 
 it.each([
   [{ terminated: { exitCode: 0 } }, "has ended, and its logs no longer exist"],

@@ -2,9 +2,9 @@
 import { MESSAGE_PARTS } from "@sagong/api";
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 import type { RunIdentity } from "@sagong/client/agent";
-import { findPod, type PodLookup, type PodRequest } from "../find-pod.js";
-import type { KeptLogs } from "../logs/kept-logs.js";
-import { isAttempt, isTerminating } from "../pod/pod-observation.js";
+import { findPod, type PodLookup, type PodRequest } from "../find-pod.ts";
+import type { KeptLogs } from "../logs/kept-logs.ts";
+import { isAttempt, isTerminating } from "../pod/pod-observation.ts";
 
 export interface LogRequest extends PodRequest {
   readonly container: string;

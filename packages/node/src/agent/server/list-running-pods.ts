@@ -1,6 +1,6 @@
 /** The answer to `/runningpods`: what the runtime runs, even if the API server has deleted the pod. */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { ContainerRuntime } from "../runtime/runtime.js";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
 
 /** A pod runs while it has a ready sandbox or a running container, as with a kubelet. */
 export async function listRunningPods(

@@ -1,19 +1,19 @@
 /** Starts the agent's server, and connects it with the parts that answer its requests. */
 import { join } from "node:path";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { NodeAgentDependencies, NodeAgentOptions } from "../agent-options.js";
-import { serveBackups } from "../backups/serve-backups.js";
-import type { AgentParts } from "../open-parts.js";
-import type { PodCheck } from "../pod-check/pod-check.js";
-import { serveImages } from "../sent-images/serve-images.js";
-import { findPodListeners } from "../stats/pod-listeners.js";
-import { DriverRelay } from "../storage/csi/driver-relay.js";
-import { AgentAccess } from "./agent-access.js";
-import { AgentServer } from "./agent-server.js";
-import { findContainerLog, findRunLog } from "./container-logs.js";
-import { listRunningPods } from "./list-running-pods.js";
-import { serveLogFolder } from "./serve-log-folder.js";
-import { StreamServer } from "./streams/stream-server.js";
+import type { NodeAgentDependencies, NodeAgentOptions } from "../agent-options.ts";
+import { serveBackups } from "../backups/serve-backups.ts";
+import type { AgentParts } from "../open-parts.ts";
+import type { PodCheck } from "../pod-check/pod-check.ts";
+import { serveImages } from "../sent-images/serve-images.ts";
+import { findPodListeners } from "../stats/pod-listeners.ts";
+import { DriverRelay } from "../storage/csi/driver-relay.ts";
+import { AgentAccess } from "./agent-access.ts";
+import { AgentServer } from "./agent-server.ts";
+import { findContainerLog, findRunLog } from "./container-logs.ts";
+import { listRunningPods } from "./list-running-pods.ts";
+import { serveLogFolder } from "./serve-log-folder.ts";
+import { StreamServer } from "./streams/stream-server.ts";
 
 export interface ServerParts extends NodeAgentDependencies {
   readonly parts: AgentParts;

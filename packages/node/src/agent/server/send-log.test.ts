@@ -6,8 +6,8 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { parseLogQuery } from "../logs/log-query.js";
-import { sendLog } from "./send-log.js";
+import { parseLogQuery } from "../logs/log-query.ts";
+import { sendLog } from "./send-log.ts";
 
 describe.runIf(process.platform === "linux")("sendLog() closes the log's files", () => {
   const server = createServer();

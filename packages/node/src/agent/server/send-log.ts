@@ -3,9 +3,9 @@ import type { ServerResponse } from "node:http";
 import type { Clock } from "@sagong/base";
 import { waitForDrain, waitUntilClosed } from "@sagong/base/real";
 import { KEPT_LINES_HEADER } from "@sagong/client/agent";
-import type { LogQuery } from "../logs/log-query.js";
-import { readLog } from "../logs/log-reader.js";
-import type { ContainerLog } from "./container-logs.js";
+import type { LogQuery } from "../logs/log-query.ts";
+import { readLog } from "../logs/log-reader.ts";
+import type { ContainerLog } from "./container-logs.ts";
 
 export async function sendLog(
   response: ServerResponse,

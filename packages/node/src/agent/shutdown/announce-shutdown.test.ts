@@ -10,7 +10,7 @@ import {
 } from "@sagong/fixtures/agent-cluster";
 import { advanceClock, type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { announceShutdown } from "./announce-shutdown.js";
+import { announceShutdown } from "./announce-shutdown.ts";
 
 const LIMIT_MS = 2_000;
 const SLICE = { namespace: "default", name: "web-1" };

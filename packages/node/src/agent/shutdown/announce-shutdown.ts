@@ -12,8 +12,8 @@ import { REAL_NODES } from "@sagong/api/extensions";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { type Clock, errorText, type Logger, untilAborted } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import type { Heartbeat } from "../node-status/heartbeat.js";
-import type { StatusManager } from "../pods/status-manager.js";
+import type { Heartbeat } from "../node-status/heartbeat.ts";
+import type { StatusManager } from "../pods/status-manager.ts";
 
 export interface AnnouncementOptions {
   readonly nodeName: string;

@@ -8,9 +8,9 @@ import {
   endOrphanedPods,
   type OrphanedPodsDependencies,
   type OrphanedPodsOptions,
-} from "../pods/end-orphaned-pods.js";
-import { removeNodeNetwork } from "../network/node-network.js";
-import { CNI_BIN_DIRS } from "../runtime/network/cni-network.js";
+} from "../pods/end-orphaned-pods.ts";
+import { removeNodeNetwork } from "../network/node-network.ts";
+import { CNI_BIN_DIRS } from "../runtime/network/cni-network.ts";
 
 /** Resolves with the number of pods that were running. */
 export async function removeNode(

@@ -1,9 +1,9 @@
 /** Stops all containers of a node that shuts down (KEP-2000), in the order of shutdown-waves.ts. */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText, type Logger } from "@sagong/base";
-import type { ContainerRuntime } from "../runtime/runtime.js";
-import { planShutdownGroups } from "./shutdown-waves.js";
-import { saveStoppedContainers } from "../pods/stopped-containers.js";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
+import { planShutdownGroups } from "./shutdown-waves.ts";
+import { saveStoppedContainers } from "../pods/stopped-containers.ts";
 
 export interface ShutdownOptions {
   /** Total time for all containers. */

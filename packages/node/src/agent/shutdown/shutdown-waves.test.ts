@@ -1,6 +1,6 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { planShutdownGroups } from "./shutdown-waves.js";
+import { planShutdownGroups } from "./shutdown-waves.ts";
 
 const pod = (priority: number, terminationGracePeriodSeconds: number): Pod => ({
   metadata: {},

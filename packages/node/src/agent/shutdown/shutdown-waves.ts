@@ -3,8 +3,8 @@
  * itself needs, such as DNS, stop last, so that ordinary pods can use them until the end. Pure.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { specGracePeriodMs } from "../pod/grace-period.js";
-import { isCritical } from "../pressure/choose-victim.js";
+import { specGracePeriodMs } from "../pod/grace-period.ts";
+import { isCritical } from "../pressure/choose-victim.ts";
 
 export interface ShutdownGrace {
   /** Total time for all pods. */

@@ -5,7 +5,7 @@ import { type Clock, MetricsRegistry } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { openPki } from "@sagong/client/pki";
 import { expect, it } from "vitest";
-import { AgentMetrics } from "./agent-metrics.js";
+import { AgentMetrics } from "./agent-metrics.ts";
 
 const DAY_MS = 86_400_000;
 

@@ -7,12 +7,12 @@ import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { type Clock, MetricsRegistry } from "@sagong/base";
 import { registerBuildInfo, registerProcessMetrics } from "@sagong/base/real";
 import type { PodStats, StatsSummary } from "@sagong/client/agent";
-import type { ContainerState } from "../runtime/model/container-state.js";
-import type { PodSandbox } from "../runtime/model/pod-sandbox.js";
-import type { ClaimUsage } from "./claim-usage.js";
-import { findNewTerminations } from "./new-terminations.js";
-import type { LocalLimit } from "./pod-disks.js";
-import type { Signal } from "./signals.js";
+import type { ContainerState } from "../runtime/model/container-state.ts";
+import type { PodSandbox } from "../runtime/model/pod-sandbox.ts";
+import type { ClaimUsage } from "./claim-usage.ts";
+import { findNewTerminations } from "./new-terminations.ts";
+import type { LocalLimit } from "./pod-disks.ts";
+import type { Signal } from "./signals.ts";
 
 const POD_START = {
   name: "kubelet_pod_start_duration_seconds",

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { ContainerState } from "../runtime/model/container-state.js";
-import { cadvisorMetrics } from "./cadvisor-metrics.js";
+import type { ContainerState } from "../runtime/model/container-state.ts";
+import { cadvisorMetrics } from "./cadvisor-metrics.ts";
 
 const usage = { startedAtMs: 1_000, atMs: 61_000, cores: 0.5, cpuSeconds: 30, memoryBytes: 5_000 };
 const counters = { rxBytes: 10, rxPackets: 2, rxErrors: 0, rxDropped: 1 };

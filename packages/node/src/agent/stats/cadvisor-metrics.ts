@@ -4,10 +4,10 @@
  * that the runtime does not measure. Pure.
  */
 import { type Labels, MetricsRegistry } from "@sagong/base";
-import type { ContainerState } from "../runtime/model/container-state.js";
-import type { InterfaceCounters } from "../runtime/network-stats.js";
-import { interfacesOf, type StatsInput } from "./stats-summary.js";
-import type { Usage } from "./usage-sampler.js";
+import type { ContainerState } from "../runtime/model/container-state.ts";
+import type { InterfaceCounters } from "../runtime/network-stats.ts";
+import { interfacesOf, type StatsInput } from "./stats-summary.ts";
+import type { Usage } from "./usage-sampler.ts";
 
 export interface CadvisorInput extends Omit<StatsInput, "interfaces"> {
   readonly interfaces: readonly InterfaceCounters[];

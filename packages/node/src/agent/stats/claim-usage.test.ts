@@ -6,11 +6,11 @@ import { MetricsRegistry, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CsiDrivers } from "../storage/csi/csi-drivers.js";
-import { CsiVolumes } from "../storage/csi/csi-volumes.js";
-import { startStorageDriver } from "../storage/csi/testing/storage-driver.js";
-import { AgentMetrics } from "./agent-metrics.js";
-import { claimUsage } from "./claim-usage.js";
+import { CsiDrivers } from "../storage/csi/csi-drivers.ts";
+import { CsiVolumes } from "../storage/csi/csi-volumes.ts";
+import { startStorageDriver } from "../storage/csi/testing/storage-driver.ts";
+import { AgentMetrics } from "./agent-metrics.ts";
+import { claimUsage } from "./claim-usage.ts";
 
 const DRIVER = "disks.example.com";
 

@@ -6,7 +6,7 @@ import {
   type MethodLabels,
   type MetricsRegistry,
 } from "@sagong/base";
-import type { ContainerRuntime } from "../runtime/runtime.js";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
 
 /** The kubelet's names of the operations (pkg/kubelet/kuberuntime/instrumented_services.go). */
 const OPERATIONS: MethodLabels<ContainerRuntime> = {

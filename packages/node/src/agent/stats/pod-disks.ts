@@ -3,9 +3,9 @@ import { join } from "node:path";
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { volumeClaimName } from "@sagong/api/types";
-import { type FolderUsage, folderUsage } from "../runtime/folder-usage.js";
-import type { ContainerRuntime } from "../runtime/runtime.js";
-import { type ClaimUsage, claimUsage, type DriverUsage } from "./claim-usage.js";
+import { type FolderUsage, folderUsage } from "../runtime/folder-usage.ts";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
+import { type ClaimUsage, claimUsage, type DriverUsage } from "./claim-usage.ts";
 
 export interface PodDisk {
   /** Volumes that belong to the pod, keyed by name. */

@@ -1,6 +1,6 @@
 /** Ports on which the processes of a pod listen. Helps to find out why a service does not answer. */
-import { findPod, type PodLookup, type PodRequest } from "../find-pod.js";
-import type { Listener } from "../runtime/model/port-holders.js";
+import { findPod, type PodLookup, type PodRequest } from "../find-pod.ts";
+import type { Listener } from "../runtime/model/port-holders.ts";
 
 export interface PodListeners {
   readonly podRef: { readonly name: string; readonly namespace: string; readonly uid: string };

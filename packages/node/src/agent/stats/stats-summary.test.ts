@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { ContainerState } from "../runtime/model/container-state.js";
-import { statsSummary } from "./stats-summary.js";
+import type { ContainerState } from "../runtime/model/container-state.ts";
+import { statsSummary } from "./stats-summary.ts";
 
 const counts = { rxBytes: 10, rxErrors: 0, txBytes: 20, txErrors: 1 };
 const more = { rxPackets: 2, rxDropped: 1, txPackets: 3, txDropped: 0 };

@@ -12,12 +12,12 @@ import type {
   PodStats,
   StatsSummary,
 } from "@sagong/client/agent";
-import type { FolderUsage } from "../runtime/folder-usage.js";
-import type { ContainerState } from "../runtime/model/container-state.js";
-import type { InterfaceCounters } from "../runtime/network-stats.js";
-import type { PodDisk } from "./pod-disks.js";
-import type { AvailableAndCapacity, Signals } from "./signals.js";
-import type { Usage } from "./usage-sampler.js";
+import type { FolderUsage } from "../runtime/folder-usage.ts";
+import type { ContainerState } from "../runtime/model/container-state.ts";
+import type { InterfaceCounters } from "../runtime/network-stats.ts";
+import type { PodDisk } from "./pod-disks.ts";
+import type { AvailableAndCapacity, Signals } from "./signals.ts";
+import type { Usage } from "./usage-sampler.ts";
 
 export interface StatsInput {
   readonly nodeName: string;

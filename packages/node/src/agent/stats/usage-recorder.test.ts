@@ -1,7 +1,7 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { USAGE_STEP_MS, USAGE_STEPS } from "@sagong/client/agent";
 import { describe, expect, it } from "vitest";
-import { UsageRecorder } from "./usage-recorder.js";
+import { UsageRecorder } from "./usage-recorder.ts";
 
 const MACHINE = { cpu: 500, memory: 1_000, disk: 30, capacity: { cpu: 2_000, disk: 100 } };
 const WEB = { namespace: "shop", labelSelector: "app=web" };

@@ -12,7 +12,7 @@ import {
   type UsageHistory,
 } from "@sagong/client/agent";
 import { amountsOf, podRequests } from "@sagong/scheduler/framework";
-import { UsageRing } from "./usage-ring.js";
+import { UsageRing } from "./usage-ring.ts";
 
 export interface Measurement {
   /** Thousandths of a CPU. Undefined if there was no earlier sample to compare with. */

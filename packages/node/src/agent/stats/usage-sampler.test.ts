@@ -1,7 +1,7 @@
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { advanceClock } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
-import { UsageSampler } from "./usage-sampler.js";
+import { UsageSampler } from "./usage-sampler.ts";
 
 it("UsageSampler.read() reports recent CPU usage, and measures a new container since it started", async () => {
   const clock = new VirtualClock();

@@ -4,7 +4,7 @@
  */
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
 import { USAGE_STEP_MS } from "@sagong/client/agent";
-import type { ContainerUsage } from "../runtime/model/container-state.js";
+import type { ContainerUsage } from "../runtime/model/container-state.ts";
 
 export interface Usage extends Omit<ContainerUsage, "id"> {
   readonly atMs: number;

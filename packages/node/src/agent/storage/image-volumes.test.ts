@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { seededRandom } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { expect, it, onTestFinished } from "vitest";
-import { ImageVolumes } from "./image-volumes.js";
-import { ImageAccess } from "../pod/images/image-access.js";
-import { startAuthenticatedRegistry } from "../runtime/cri/testing/guarded-registry.js";
+import { ImageVolumes } from "./image-volumes.ts";
+import { ImageAccess } from "../pod/images/image-access.ts";
+import { startAuthenticatedRegistry } from "../runtime/cri/testing/guarded-registry.ts";
 
 it("mounts an image volume for pods with accepted pull secrets, also after a restart", async () => {
   const clock = realClock();

@@ -8,9 +8,9 @@ import { mkdirSync, realpathSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { errorText, KeyMutex } from "@sagong/base";
 import { runTool } from "@sagong/network/nftables";
-import { applyFsGroup } from "../pod/volumes/fs-group.js";
-import { type DeviceRequest, VolumeError } from "../pod/volumes/volume-context.js";
-import { isMounted, mayMount, mount, unmountBelow } from "../runtime/mounts.js";
+import { applyFsGroup } from "../pod/volumes/fs-group.ts";
+import { type DeviceRequest, VolumeError } from "../pod/volumes/volume-context.ts";
+import { isMounted, mayMount, mount, unmountBelow } from "../runtime/mounts.ts";
 
 const DEFAULT_TYPE = "ext4";
 /** Time limit for formatting, checking or growing a file system. */

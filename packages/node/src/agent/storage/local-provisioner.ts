@@ -44,10 +44,10 @@ import { removeTreeSync } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
 import { type EventRecorder, referenceTo, WorkQueue } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
-import { pendingDumpPath } from "../pod/volumes/pending-dump.js";
-import { VolumeError } from "../pod/volumes/volume-context.js";
-import { forgetVolumeFiles, requireVolumeFiles } from "../pod/volumes/volume-files.js";
-import { makeVolumeFolder, ownVolumeFolder, volumeFolder } from "./volume-folder.js";
+import { pendingDumpPath } from "../pod/volumes/pending-dump.ts";
+import { VolumeError } from "../pod/volumes/volume-context.ts";
+import { forgetVolumeFiles, requireVolumeFiles } from "../pod/volumes/volume-files.ts";
+import { makeVolumeFolder, ownVolumeFolder, volumeFolder } from "./volume-folder.ts";
 
 /** Maximum attempts to bind a claim that others are changing. */
 const MAX_TRIES = 5;

@@ -16,18 +16,18 @@ import { withoutResizeStatus } from "@sagong/api/types";
 import type { Clock, Logger, Random } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { type EventRecorder, referenceTo, writeStatus } from "@sagong/client/controller";
-import type { ImageAccess } from "../pod/images/image-access.js";
+import type { ImageAccess } from "../pod/images/image-access.ts";
 import {
   type DeviceRequest,
   type PublishRequest,
   VolumeError,
-} from "../pod/volumes/volume-context.js";
-import type { ClaimUsage } from "../stats/claim-usage.js";
-import { CsiDrivers } from "./csi/csi-drivers.js";
-import { CsiVolumes } from "./csi/csi-volumes.js";
-import { ImageVolumes, type ImageVolumesDependencies } from "./image-volumes.js";
-import { LocalDevices } from "./local-devices.js";
-import { LocalProvisioner } from "./local-provisioner.js";
+} from "../pod/volumes/volume-context.ts";
+import type { ClaimUsage } from "../stats/claim-usage.ts";
+import { CsiDrivers } from "./csi/csi-drivers.ts";
+import { CsiVolumes } from "./csi/csi-volumes.ts";
+import { ImageVolumes, type ImageVolumesDependencies } from "./image-volumes.ts";
+import { LocalDevices } from "./local-devices.ts";
+import { LocalProvisioner } from "./local-provisioner.ts";
 
 export interface NodeStorageDependencies {
   readonly client: ObjectClient;

@@ -6,9 +6,9 @@ import { createReadStream } from "node:fs";
 import { lstat, readdir, readlink } from "node:fs/promises";
 import { join } from "node:path";
 import { compareText } from "@sagong/base";
-import { ImageError } from "../image-error.js";
-import { decodeFileName, diskPath } from "../tar/file-name.js";
-import { TAR_END, tarHeader, tarPadding } from "../tar/write-tar.js";
+import { ImageError } from "../image-error.ts";
+import { decodeFileName, diskPath } from "../tar/file-name.ts";
+import { TAR_END, tarHeader, tarPadding } from "../tar/write-tar.ts";
 
 export interface ArchivedFolder {
   /** Modification time of the file that was changed last. */

@@ -15,12 +15,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { digestOf } from "../format/digest.js";
-import { ImageStore } from "../store/image-store.js";
-import { unpackImage } from "../unpack/unpack-image.js";
-import { buildImage } from "./build-image.js";
-import { loadArchive } from "./load-archive.js";
-import { saveArchive } from "./save-archive.js";
+import { digestOf } from "../format/digest.ts";
+import { ImageStore } from "../store/image-store.ts";
+import { unpackImage } from "../unpack/unpack-image.ts";
+import { buildImage } from "./build-image.ts";
+import { loadArchive } from "./load-archive.ts";
+import { saveArchive } from "./save-archive.ts";
 
 const platform = { os: "linux", architecture: "amd64" };
 let dir = "";

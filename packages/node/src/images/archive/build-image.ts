@@ -2,20 +2,20 @@
 import { stat } from "node:fs/promises";
 import { pipeline, Readable } from "node:stream";
 import { createGzip } from "node:zlib";
-import { digestText, hashFor } from "../format/digest.js";
-import { parseImageReference, referenceText } from "../format/image-reference.js";
+import { digestText, hashFor } from "../format/digest.ts";
+import { parseImageReference, referenceText } from "../format/image-reference.ts";
 import {
   type Descriptor,
   type ImageConfig,
   OCI_CONFIG,
   OCI_LAYER,
   OCI_MANIFEST,
-} from "../format/manifest.js";
-import { hostPlatform, type Platform } from "../format/platform.js";
-import { ImageError } from "../image-error.js";
-import type { ImageStore, OpenedImage } from "../store/image-store.js";
-import type { NamedImage } from "../store/name-index.js";
-import { archiveFolder } from "./archive-folder.js";
+} from "../format/manifest.ts";
+import { hostPlatform, type Platform } from "../format/platform.ts";
+import { ImageError } from "../image-error.ts";
+import type { ImageStore, OpenedImage } from "../store/image-store.ts";
+import type { NamedImage } from "../store/name-index.ts";
+import { archiveFolder } from "./archive-folder.ts";
 
 export interface BuildOptions {
   readonly folder: string;

@@ -6,8 +6,8 @@
 import { open } from "node:fs/promises";
 import { posix } from "node:path";
 import { limitJsonDepth } from "@sagong/base";
-import { type Digest, isDigest } from "../format/digest.js";
-import { parseImageReference, referenceText } from "../format/image-reference.js";
+import { type Digest, isDigest } from "../format/digest.ts";
+import { parseImageReference, referenceText } from "../format/image-reference.ts";
 import {
   type Descriptor,
   MANIFEST_BYTES_MAX,
@@ -15,12 +15,12 @@ import {
   OCI_LAYER,
   OCI_MANIFEST,
   parseManifest,
-} from "../format/manifest.js";
-import { ImageError } from "../image-error.js";
-import type { ImageStore } from "../store/image-store.js";
-import { type NamedImage, namedImages } from "../store/name-index.js";
-import { readTar, type TarItem } from "../tar/read-tar.js";
-import { decompress } from "../unpack/decompress.js";
+} from "../format/manifest.ts";
+import { ImageError } from "../image-error.ts";
+import type { ImageStore } from "../store/image-store.ts";
+import { type NamedImage, namedImages } from "../store/name-index.ts";
+import { readTar, type TarItem } from "../tar/read-tar.ts";
+import { decompress } from "../unpack/decompress.ts";
 
 export interface LoadOptions {
   /** Replaces the name in the archive. Only for archives with a single image. */

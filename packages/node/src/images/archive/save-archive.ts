@@ -2,12 +2,12 @@
  * Writes images as an archive that docker, podman, skopeo, ctr and `loadArchive` can load: an OCI
  * layout that also contains Docker's `manifest.json`.
  */
-import type { Digest } from "../format/digest.js";
-import { familiarName } from "../format/image-reference.js";
-import { type ImageManifest, parseManifest } from "../format/manifest.js";
-import type { ImageStore } from "../store/image-store.js";
-import { indexDocument, type NamedImage } from "../store/name-index.js";
-import { TAR_END, tarHeader, tarPadding } from "../tar/write-tar.js";
+import type { Digest } from "../format/digest.ts";
+import { familiarName } from "../format/image-reference.ts";
+import { type ImageManifest, parseManifest } from "../format/manifest.ts";
+import type { ImageStore } from "../store/image-store.ts";
+import { indexDocument, type NamedImage } from "../store/name-index.ts";
+import { TAR_END, tarHeader, tarPadding } from "../tar/write-tar.ts";
 
 export async function* saveArchive(
   store: ImageStore,

@@ -1,6 +1,6 @@
 /** Content addresses: `sha256:` or `sha512:` with the hash in lower-case hexadecimal (OCI image spec, descriptor.md). */
 import { createHash, type Hash } from "node:crypto";
-import { ImageError } from "../image-error.js";
+import { ImageError } from "../image-error.ts";
 
 export type Digest = string;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { familiarName, parseImageReference, referenceText } from "./image-reference.js";
+import { familiarName, parseImageReference, referenceText } from "./image-reference.ts";
 
 const DIGEST = `sha256:${"0a".repeat(32)}`;
 

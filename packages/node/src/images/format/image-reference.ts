@@ -1,6 +1,6 @@
 /** Parses image names, in short and in full form: `nginx` is docker.io/library/nginx:latest. Pure. */
-import { ImageError } from "../image-error.js";
-import { type Digest, isDigest } from "./digest.js";
+import { ImageError } from "../image-error.ts";
+import { type Digest, isDigest } from "./digest.ts";
 
 export interface ImageReference {
   /** Host with optional port: `docker.io`, `localhost:5000`, `[::1]:5000`. */

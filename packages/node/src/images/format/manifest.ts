@@ -4,9 +4,9 @@
  * here, so that all other code can trust them. Pure.
  */
 import { isRecord, limitJsonDepth } from "@sagong/base";
-import { ImageError } from "../image-error.js";
-import { checkDigest, type Digest } from "./digest.js";
-import type { Platform } from "./platform.js";
+import { ImageError } from "../image-error.ts";
+import { checkDigest, type Digest } from "./digest.ts";
+import type { Platform } from "./platform.ts";
 
 export interface Descriptor {
   readonly mediaType: string;

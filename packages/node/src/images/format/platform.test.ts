@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { choosePlatform, parsePlatform } from "./platform.js";
+import { choosePlatform, parsePlatform } from "./platform.ts";
 
 const of = (...platforms: string[]) =>
   platforms.map((text, at) => ({

@@ -3,8 +3,8 @@
  * `hostPlatform`.
  */
 import { architectureName } from "@sagong/base/real";
-import { ImageError } from "../image-error.js";
-import type { Descriptor } from "./manifest.js";
+import { ImageError } from "../image-error.ts";
+import type { Descriptor } from "./manifest.ts";
 
 export interface Platform {
   readonly os: string;

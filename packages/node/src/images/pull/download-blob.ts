@@ -3,12 +3,12 @@
  * an interrupted download is resumed.
  */
 import { errorText } from "@sagong/base";
-import type { Descriptor } from "../format/manifest.js";
-import { ImageError } from "../image-error.js";
-import type { IncomingBlob } from "../store/incoming-blob.js";
-import type { ImageStore } from "../store/image-store.js";
-import type { ImageSource } from "./image-source.js";
-import { retry, type RetryOptions } from "./retry.js";
+import type { Descriptor } from "../format/manifest.ts";
+import { ImageError } from "../image-error.ts";
+import type { IncomingBlob } from "../store/incoming-blob.ts";
+import type { ImageStore } from "../store/image-store.ts";
+import type { ImageSource } from "./image-source.ts";
+import { retry, type RetryOptions } from "./retry.ts";
 
 export interface DownloadOptions extends RetryOptions {
   readonly client: ImageSource;

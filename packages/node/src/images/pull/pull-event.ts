@@ -1,5 +1,5 @@
 /** Progress events of a pull, for terminals and for events of pods. */
-import type { Digest } from "../format/digest.js";
+import type { Digest } from "../format/digest.ts";
 
 export type PullEvent =
   | { readonly kind: "resolving"; readonly name: string; readonly host: string }

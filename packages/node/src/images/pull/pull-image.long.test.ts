@@ -9,10 +9,10 @@ import { join } from "node:path";
 import { type Clock, seededRandom } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { OCI_INDEX, OCI_MANIFEST } from "../format/manifest.js";
-import { ImageStore } from "../store/image-store.js";
-import type { PullEvent } from "./pull-event.js";
-import { type PulledImage, pullImage, type PullOptions } from "./pull-image.js";
+import { OCI_INDEX, OCI_MANIFEST } from "../format/manifest.ts";
+import { ImageStore } from "../store/image-store.ts";
+import type { PullEvent } from "./pull-event.ts";
+import { type PulledImage, pullImage, type PullOptions } from "./pull-image.ts";
 
 const real = realClock();
 /** Fires all timers at once, so that retries do not wait. */

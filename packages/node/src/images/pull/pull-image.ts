@@ -5,32 +5,32 @@
  */
 import { SENT_IMAGES_HOST } from "@sagong/api/extensions";
 import type { Clock, Random } from "@sagong/base";
-import { type Digest, digestOf } from "../format/digest.js";
+import { type Digest, digestOf } from "../format/digest.ts";
 import {
   type ImageReference,
   parseImageReference,
   referenceText,
   storedName,
-} from "../format/image-reference.js";
+} from "../format/image-reference.ts";
 import {
   type Descriptor,
   type ImageManifest,
   MANIFEST_BYTES_MAX,
   parseManifest,
   referencesOf,
-} from "../format/manifest.js";
-import { choosePlatform, hostPlatform, isSamePlatform, type Platform } from "../format/platform.js";
-import { ImageError } from "../image-error.js";
-import type { DockerConfig } from "../registry-client/credentials.js";
-import { HttpClient } from "../registry-client/http-client.js";
-import { RegistryClient } from "../registry-client/registry-client.js";
-import { endpointsOf, type RegistrySettings } from "../registry-client/registry-settings.js";
-import type { ContentHold, ImageStore } from "../store/image-store.js";
-import { requireSpace } from "../store/require-space.js";
-import { downloadBlob } from "./download-blob.js";
-import type { ImageSource } from "./image-source.js";
-import type { PullEvent } from "./pull-event.js";
-import { retry, type RetryOptions } from "./retry.js";
+} from "../format/manifest.ts";
+import { choosePlatform, hostPlatform, isSamePlatform, type Platform } from "../format/platform.ts";
+import { ImageError } from "../image-error.ts";
+import type { DockerConfig } from "../registry-client/credentials.ts";
+import { HttpClient } from "../registry-client/http-client.ts";
+import { RegistryClient } from "../registry-client/registry-client.ts";
+import { endpointsOf, type RegistrySettings } from "../registry-client/registry-settings.ts";
+import type { ContentHold, ImageStore } from "../store/image-store.ts";
+import { requireSpace } from "../store/require-space.ts";
+import { downloadBlob } from "./download-blob.ts";
+import type { ImageSource } from "./image-source.ts";
+import type { PullEvent } from "./pull-event.ts";
+import { retry, type RetryOptions } from "./retry.ts";
 
 export interface PullOptions {
   /** Default: the platform of this machine. */

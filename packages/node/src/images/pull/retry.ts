@@ -3,7 +3,7 @@
  * is limited.
  */
 import { backoffMs, type Clock, delay, type Random, randomFraction } from "@sagong/base";
-import { ImageError, NoConnectionError } from "../image-error.js";
+import { ImageError, NoConnectionError } from "../image-error.ts";
 
 export interface RetryOptions {
   readonly clock: Clock;

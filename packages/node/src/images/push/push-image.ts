@@ -2,16 +2,16 @@
  * Pushes an image from the store to a registry: first the blobs and manifests that it refers to,
  * then the manifest with its tag.
  */
-import { parseImageReference } from "../format/image-reference.js";
-import { type Descriptor, parseManifest } from "../format/manifest.js";
-import { ImageError } from "../image-error.js";
-import { retry, type RetryOptions } from "../pull/retry.js";
-import type { DockerConfig } from "../registry-client/credentials.js";
-import { HttpClient } from "../registry-client/http-client.js";
-import { RegistryClient } from "../registry-client/registry-client.js";
-import { endpointsOf, type RegistrySettings } from "../registry-client/registry-settings.js";
-import type { ImageStore } from "../store/image-store.js";
-import type { NamedImage } from "../store/name-index.js";
+import { parseImageReference } from "../format/image-reference.ts";
+import { type Descriptor, parseManifest } from "../format/manifest.ts";
+import { ImageError } from "../image-error.ts";
+import { retry, type RetryOptions } from "../pull/retry.ts";
+import type { DockerConfig } from "../registry-client/credentials.ts";
+import { HttpClient } from "../registry-client/http-client.ts";
+import { RegistryClient } from "../registry-client/registry-client.ts";
+import { endpointsOf, type RegistrySettings } from "../registry-client/registry-settings.ts";
+import type { ImageStore } from "../store/image-store.ts";
+import type { NamedImage } from "../store/name-index.ts";
 
 export interface PushOptions extends RetryOptions {
   /** Mirrors are only used for pulls. */

@@ -2,10 +2,10 @@
  * Answers a registry's authentication challenge: with a password, or with a token from the
  * registry's token server.
  */
-import { ImageError } from "../image-error.js";
-import type { Credentials } from "./credentials.js";
-import { type HttpClient, readResponseBody } from "./http-client.js";
-import { refusalReason } from "./refusal-reason.js";
+import { ImageError } from "../image-error.ts";
+import type { Credentials } from "./credentials.ts";
+import { type HttpClient, readResponseBody } from "./http-client.ts";
+import { refusalReason } from "./refusal-reason.ts";
 
 export interface Challenge {
   readonly scheme: string;

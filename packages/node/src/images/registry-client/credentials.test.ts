@@ -8,7 +8,7 @@ import {
   findCredentials,
   parseDockerConfig,
   readDockerConfig,
-} from "./credentials.js";
+} from "./credentials.ts";
 
 const auth = (pair: string): { auth: string } => ({ auth: Buffer.from(pair).toString("base64") });
 const findUsername = async (

@@ -6,8 +6,8 @@ import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { errorText, hasCode, limitJsonDepth } from "@sagong/base";
-import { DOCKER_HUB, type ImageReference } from "../format/image-reference.js";
-import { ImageError } from "../image-error.js";
+import { DOCKER_HUB, type ImageReference } from "../format/image-reference.ts";
+import { ImageError } from "../image-error.ts";
 
 export interface Credentials {
   readonly username: string;

@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { OutgoingSettings, realClock } from "@sagong/base/real";
 import { openPki } from "@sagong/client/pki";
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { HttpClient, readResponseBody } from "./http-client.js";
+import { HttpClient, readResponseBody } from "./http-client.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-http-client-"));
 const SSL_CERT_FILE = join(dir, "authorities.pem");

@@ -15,7 +15,7 @@ import {
   outgoingSettings,
   readStream,
 } from "@sagong/base/real";
-import { ImageError, NoConnectionError } from "../image-error.js";
+import { ImageError, NoConnectionError } from "../image-error.ts";
 
 export interface HttpRequest {
   readonly url: URL;

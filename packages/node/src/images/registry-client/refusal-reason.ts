@@ -1,4 +1,4 @@
-import type { Credentials } from "./credentials.js";
+import type { Credentials } from "./credentials.ts";
 
 const TEXT_MAX = 300;
 

@@ -3,8 +3,8 @@ import http, { type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Readable } from "node:stream";
 import { expect, it, onTestFinished } from "vitest";
-import { HttpClient } from "./http-client.js";
-import { RegistryClient } from "./registry-client.js";
+import { HttpClient } from "./http-client.ts";
+import { RegistryClient } from "./registry-client.ts";
 
 /** Starts a server on loopback and returns its host. */
 async function serve(answer: RequestListener): Promise<string> {

@@ -1,15 +1,15 @@
 /** Client of one registry: the distribution protocol, with authentication on request. */
 import type { IncomingMessage } from "node:http";
 import type { Readable } from "node:stream";
-import type { Digest } from "../format/digest.js";
-import type { ImageReference } from "../format/image-reference.js";
-import { type Descriptor, MANIFEST_BYTES_MAX, MANIFEST_TYPES } from "../format/manifest.js";
-import { ImageError } from "../image-error.js";
-import { authorizationFor, parseChallenge } from "./authorization.js";
-import { type Credentials, type DockerConfig, findCredentials } from "./credentials.js";
-import { type HttpClient, type HttpRequest, readResponseBody } from "./http-client.js";
-import { refusalReason } from "./refusal-reason.js";
-import type { RegistryEndpoint } from "./registry-settings.js";
+import type { Digest } from "../format/digest.ts";
+import type { ImageReference } from "../format/image-reference.ts";
+import { type Descriptor, MANIFEST_BYTES_MAX, MANIFEST_TYPES } from "../format/manifest.ts";
+import { ImageError } from "../image-error.ts";
+import { authorizationFor, parseChallenge } from "./authorization.ts";
+import { type Credentials, type DockerConfig, findCredentials } from "./credentials.ts";
+import { type HttpClient, type HttpRequest, readResponseBody } from "./http-client.ts";
+import { refusalReason } from "./refusal-reason.ts";
+import type { RegistryEndpoint } from "./registry-settings.ts";
 
 export interface RegistryClientOptions {
   readonly http: HttpClient;

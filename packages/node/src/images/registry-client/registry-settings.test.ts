@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { endpointsOf, isLoopback, parseEndpoint } from "./registry-settings.js";
+import { endpointsOf, isLoopback, parseEndpoint } from "./registry-settings.ts";
 
 describe("endpointsOf()", () => {
   it("uses plain HTTP only for localhost and for registries that are configured for it", () => {

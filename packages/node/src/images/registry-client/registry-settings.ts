@@ -2,8 +2,8 @@
  * Decides which endpoints to ask for a registry's images (mirrors first, then the registry), and
  * which endpoints may be used without TLS. Pure.
  */
-import { DOCKER_HUB } from "../format/image-reference.js";
-import { ImageError } from "../image-error.js";
+import { DOCKER_HUB } from "../format/image-reference.ts";
+import { ImageError } from "../image-error.ts";
 
 export interface RegistrySettings {
   /**

@@ -1,5 +1,5 @@
 /** Errors in the format for registry clients (OCI distribution spec, error codes). */
-import { ImageError } from "../image-error.js";
+import { ImageError } from "../image-error.ts";
 
 export type RegistryErrorCode =
   | "BLOB_UNKNOWN"

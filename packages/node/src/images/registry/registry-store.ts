@@ -3,11 +3,11 @@
  * `repository@digest`, and also as `repository:tag` for each tag. Blobs are shared by all
  * repositories.
  */
-import { type Digest, digestOf, isDigest } from "../format/digest.js";
-import { isTag } from "../format/image-reference.js";
-import { type Descriptor, parseManifest, referencesOf } from "../format/manifest.js";
-import type { ImageStore } from "../store/image-store.js";
-import { mapImageErrors, RegistryError } from "./registry-error.js";
+import { type Digest, digestOf, isDigest } from "../format/digest.ts";
+import { isTag } from "../format/image-reference.ts";
+import { type Descriptor, parseManifest, referencesOf } from "../format/manifest.ts";
+import type { ImageStore } from "../store/image-store.ts";
+import { mapImageErrors, RegistryError } from "./registry-error.ts";
 
 export class RegistryStore {
   readonly #store: ImageStore;

@@ -7,14 +7,14 @@ import http, { type IncomingMessage, type ServerResponse } from "node:http";
 import { pipeline } from "node:stream/promises";
 import { type Clock, errorText, type Logger, websiteRefusal } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
-import { isDigest } from "../format/digest.js";
-import { isRepository } from "../format/image-reference.js";
-import { MANIFEST_BYTES_MAX } from "../format/manifest.js";
-import { isLoopback } from "../registry-client/registry-settings.js";
-import { ImageStore } from "../store/image-store.js";
-import { RegistryError } from "./registry-error.js";
-import { RegistryStore } from "./registry-store.js";
-import { Uploads } from "./uploads.js";
+import { isDigest } from "../format/digest.ts";
+import { isRepository } from "../format/image-reference.ts";
+import { MANIFEST_BYTES_MAX } from "../format/manifest.ts";
+import { isLoopback } from "../registry-client/registry-settings.ts";
+import { ImageStore } from "../store/image-store.ts";
+import { RegistryError } from "./registry-error.ts";
+import { RegistryStore } from "./registry-store.ts";
+import { Uploads } from "./uploads.ts";
 
 export interface RegistryOptions {
   readonly dir: string;

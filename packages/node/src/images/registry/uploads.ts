@@ -3,10 +3,10 @@ import { randomUUID } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { type Clock, bytesNeededToResume, Mutex } from "@sagong/base";
 import { diskSpace } from "@sagong/base/real";
-import type { Digest } from "../format/digest.js";
-import type { ImageStore } from "../store/image-store.js";
-import type { IncomingBlob } from "../store/incoming-blob.js";
-import { mapImageErrors, RegistryError } from "./registry-error.js";
+import type { Digest } from "../format/digest.ts";
+import type { ImageStore } from "../store/image-store.ts";
+import type { IncomingBlob } from "../store/incoming-blob.ts";
+import { mapImageErrors, RegistryError } from "./registry-error.ts";
 
 interface Upload {
   readonly repository: string;

@@ -8,12 +8,12 @@ import { mkdir, readdir, rename, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, hasCode } from "@sagong/base";
 import { makeFolders } from "@sagong/base/real";
-import { ifExists } from "../../if-exists.js";
-import { type Digest, digestOf } from "../format/digest.js";
-import { type Descriptor, MANIFEST_BYTES_MAX } from "../format/manifest.js";
-import { ImageError } from "../image-error.js";
-import { FileOwners } from "./file-owners.js";
-import { type ExpectedBlob, IncomingBlob } from "./incoming-blob.js";
+import { ifExists } from "../../if-exists.ts";
+import { type Digest, digestOf } from "../format/digest.ts";
+import { type Descriptor, MANIFEST_BYTES_MAX } from "../format/manifest.ts";
+import { ImageError } from "../image-error.ts";
+import { FileOwners } from "./file-owners.ts";
+import { type ExpectedBlob, IncomingBlob } from "./incoming-blob.ts";
 
 export interface StoredBlob {
   readonly digest: Digest;

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { nodeStoreFolder } from "./default-folder.js";
+import { nodeStoreFolder } from "./default-folder.ts";
 
 it("nodeStoreFolder() uses the node's own folder only if the home cannot hold images", () => {
   const home = mkdtempSync(join(tmpdir(), "sagong-home-"));

@@ -13,7 +13,7 @@ import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { hasCode } from "@sagong/base";
 import { identifyProcess, IS_LINUX, isSameProcess, type ProcessIdentity } from "@sagong/base/real";
-import { ifExists } from "../../if-exists.js";
+import { ifExists } from "../../if-exists.ts";
 
 export interface FileOwner {
   /** `PID.NUMBER`. Earlier versions expect this form in the names of files. */

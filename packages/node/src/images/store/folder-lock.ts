@@ -13,8 +13,8 @@
 import { link, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, delay, hasCode } from "@sagong/base";
-import { ifExists } from "../../if-exists.js";
-import { FileOwners, formatOwnerRecord, type OwnerRecord } from "./file-owners.js";
+import { ifExists } from "../../if-exists.ts";
+import { FileOwners, formatOwnerRecord, type OwnerRecord } from "./file-owners.ts";
 
 export interface LockWait {
   readonly pollMs: number;

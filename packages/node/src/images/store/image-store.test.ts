@@ -14,9 +14,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { OCI_MANIFEST } from "../format/manifest.js";
-import { withFolderLock } from "./folder-lock.js";
-import { ImageStore } from "./image-store.js";
+import { OCI_MANIFEST } from "../format/manifest.ts";
+import { withFolderLock } from "./folder-lock.ts";
+import { ImageStore } from "./image-store.ts";
 
 const clock = realClock();
 let dir = "";

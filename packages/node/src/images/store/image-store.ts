@@ -9,7 +9,7 @@
 import { chmod, readFile, readdir, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, errorText, hasCode } from "@sagong/base";
-import type { Digest } from "../format/digest.js";
+import type { Digest } from "../format/digest.ts";
 import {
   type Descriptor,
   type ImageConfig,
@@ -18,13 +18,13 @@ import {
   parseConfig,
   parseManifest,
   referencesOf,
-} from "../format/manifest.js";
-import { choosePlatform, type Platform } from "../format/platform.js";
-import { ImageError } from "../image-error.js";
-import { BlobFolder } from "./blob-folder.js";
-import { formatOwnerRecord, type OwnerRecord } from "./file-owners.js";
-import { withFolderLock } from "./folder-lock.js";
-import { type NamedImage, readIndex, writeIndex } from "./name-index.js";
+} from "../format/manifest.ts";
+import { choosePlatform, type Platform } from "../format/platform.ts";
+import { ImageError } from "../image-error.ts";
+import { BlobFolder } from "./blob-folder.ts";
+import { formatOwnerRecord, type OwnerRecord } from "./file-owners.ts";
+import { withFolderLock } from "./folder-lock.ts";
+import { type NamedImage, readIndex, writeIndex } from "./name-index.ts";
 
 /** Protects content from removal while an image is being stored. */
 export interface ContentHold {

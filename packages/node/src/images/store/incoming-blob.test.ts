@@ -12,7 +12,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { IS_LINUX, realClock } from "@sagong/base/real";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { IncomingBlob } from "./incoming-blob.js";
+import { IncomingBlob } from "./incoming-blob.ts";
 
 it.runIf(IS_LINUX)("closes an unfinished blob whose content cannot be hashed", async () => {
   const dir = mkdtempSync(join(tmpdir(), "sagong-blob-"));

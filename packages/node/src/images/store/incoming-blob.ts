@@ -7,9 +7,9 @@ import { constants, createReadStream } from "node:fs";
 import { type FileHandle, open, rename, rm } from "node:fs/promises";
 import type { Clock } from "@sagong/base";
 import { writeAll } from "@sagong/base/real";
-import { type Digest, digestText, hashFor } from "../format/digest.js";
-import { ImageError } from "../image-error.js";
-import type { FileOwner } from "./file-owners.js";
+import { type Digest, digestText, hashFor } from "../format/digest.ts";
+import { ImageError } from "../image-error.ts";
+import type { FileOwner } from "./file-owners.ts";
 
 export interface ExpectedBlob {
   readonly digest: Digest;

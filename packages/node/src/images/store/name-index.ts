@@ -5,8 +5,8 @@
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { replaceFileDurably } from "@sagong/base/real";
-import { type Descriptor, OCI_INDEX, parseManifest } from "../format/manifest.js";
-import { ImageError } from "../image-error.js";
+import { type Descriptor, OCI_INDEX, parseManifest } from "../format/manifest.ts";
+import { ImageError } from "../image-error.ts";
 
 export interface NamedImage {
   /** The full name: docker.io/library/nginx:1.27. */

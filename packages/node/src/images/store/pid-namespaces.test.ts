@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { digestOf } from "../format/digest.js";
+import { digestOf } from "../format/digest.ts";
 
 const clock = realClock();
 /** Larger than any process id of Linux. */
@@ -21,7 +21,7 @@ beforeEach(() => {
 /** Opens the store with new copies of the modules, as another process would. */
 async function openAsOtherProcess() {
   vi.resetModules();
-  const { ImageStore } = await import("./image-store.js");
+  const { ImageStore } = await import("./image-store.ts");
   return ImageStore.open(dir, clock);
 }
 

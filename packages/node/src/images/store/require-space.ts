@@ -1,6 +1,6 @@
 import { bytesNeededToResume } from "@sagong/base";
 import { diskSpace } from "@sagong/base/real";
-import { DiskFullError } from "../image-error.js";
+import { DiskFullError } from "../image-error.ts";
 
 /** Rejects unless the disk of `dir` has room for `bytes` of the image `name`, beside its reserve. */
 export async function requireSpace(dir: string, name: string, bytes: number): Promise<void> {

@@ -3,9 +3,9 @@
  * other entries are limited to 1 MiB, and extended attributes stay binary. The existing libraries
  * have no such limit and read attributes as text.
  */
-import { ImageError } from "../image-error.js";
-import { ByteSource } from "./byte-source.js";
-import { decodeFileName } from "./file-name.js";
+import { ImageError } from "../image-error.ts";
+import { ByteSource } from "./byte-source.ts";
+import { decodeFileName } from "./file-name.ts";
 
 export type TarEntryType =
   | "file"

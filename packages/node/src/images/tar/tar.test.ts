@@ -12,8 +12,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { IS_LINUX } from "@sagong/base/real";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { readTar, type TarEntry } from "./read-tar.js";
-import { type NewTarEntry, TAR_END, tarHeader, tarPadding } from "./write-tar.js";
+import { readTar, type TarEntry } from "./read-tar.ts";
+import { type NewTarEntry, TAR_END, tarHeader, tarPadding } from "./write-tar.ts";
 
 interface ReadEntry extends TarEntry {
   readonly text: string;

@@ -2,8 +2,8 @@
  * Writes headers of tar archives: POSIX ustar, preceded by an extended header if a value does not
  * fit. Pure.
  */
-import { encodeFileName } from "./file-name.js";
-import { TAR_BLOCK, type TarEntry, type TarEntryType } from "./read-tar.js";
+import { encodeFileName } from "./file-name.ts";
+import { TAR_BLOCK, type TarEntry, type TarEntryType } from "./read-tar.ts";
 
 export type NewTarEntry = Pick<TarEntry, "name" | "type"> & Partial<TarEntry>;
 

@@ -4,7 +4,7 @@
  */
 import { bytesNeededToResume } from "@sagong/base";
 import { diskSpace } from "@sagong/base/real";
-import { DiskFullError, ImageError } from "../image-error.js";
+import { DiskFullError, ImageError } from "../image-error.ts";
 
 export interface UnpackLimits {
   readonly bytes: number;

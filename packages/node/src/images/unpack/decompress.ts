@@ -2,8 +2,8 @@
 import { pipeline, Readable, type Transform } from "node:stream";
 import * as zlib from "node:zlib";
 import { errorText } from "@sagong/base";
-import { ImageError } from "../image-error.js";
-import { zstdFrames } from "./zstd-frames.js";
+import { ImageError } from "../image-error.ts";
+import { zstdFrames } from "./zstd-frames.ts";
 
 const GZIP = [0x1f, 0x8b];
 const ZSTD = [0x28, 0xb5, 0x2f, 0xfd];

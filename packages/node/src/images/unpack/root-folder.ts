@@ -6,8 +6,8 @@
  */
 import { lstatSync, mkdirSync, readlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { ImageError } from "../image-error.js";
-import { decodeFileName, diskPath } from "../tar/file-name.js";
+import { ImageError } from "../image-error.ts";
+import { decodeFileName, diskPath } from "../tar/file-name.ts";
 
 /** Maximum number of links in a path, as in the kernel. */
 const LINKS_MAX = 40;

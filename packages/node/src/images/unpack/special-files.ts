@@ -7,8 +7,8 @@ import { execFile } from "node:child_process";
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { hasCode } from "@sagong/base";
-import { ImageError } from "../image-error.js";
-import { diskPath, encodeFileName } from "../tar/file-name.js";
+import { ImageError } from "../image-error.ts";
+import { diskPath, encodeFileName } from "../tar/file-name.ts";
 
 export interface SpecialFile {
   readonly path: string;

@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { realClock } from "@sagong/base/real";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { digestOf } from "../format/digest.js";
-import { ImageStore, type OpenedImage } from "../store/image-store.js";
-import { TAR_END, tarHeader, tarPadding } from "../tar/write-tar.js";
-import { unpackForOverlay, unpackImage } from "./unpack-image.js";
+import { digestOf } from "../format/digest.ts";
+import { ImageStore, type OpenedImage } from "../store/image-store.ts";
+import { TAR_END, tarHeader, tarPadding } from "../tar/write-tar.ts";
+import { unpackForOverlay, unpackImage } from "./unpack-image.ts";
 
 /** A tar archive with `d/a` (100,000 letters "a"), compressed by the program zstd. */
 const ZSTD =

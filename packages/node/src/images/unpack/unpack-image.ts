@@ -5,15 +5,15 @@
 import { mkdir, readdir, rename } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { removeTree } from "@sagong/base/real";
-import { ifExists } from "../../if-exists.js";
-import { type Digest, digestText, hashFor } from "../format/digest.js";
-import type { Descriptor } from "../format/manifest.js";
-import { ImageError } from "../image-error.js";
-import type { FileOwners } from "../store/file-owners.js";
-import type { ImageStore, OpenedImage } from "../store/image-store.js";
-import { UnpackBudget, type UnpackLimits } from "./budget.js";
-import { decompress } from "./decompress.js";
-import { type SkippedMetadata, unpackLayer, type UnpackOptions } from "./unpack-layer.js";
+import { ifExists } from "../../if-exists.ts";
+import { type Digest, digestText, hashFor } from "../format/digest.ts";
+import type { Descriptor } from "../format/manifest.ts";
+import { ImageError } from "../image-error.ts";
+import type { FileOwners } from "../store/file-owners.ts";
+import type { ImageStore, OpenedImage } from "../store/image-store.ts";
+import { UnpackBudget, type UnpackLimits } from "./budget.ts";
+import { decompress } from "./decompress.ts";
+import { type SkippedMetadata, unpackLayer, type UnpackOptions } from "./unpack-layer.ts";
 
 export interface UnpackImageOptions {
   readonly limits?: UnpackLimits;

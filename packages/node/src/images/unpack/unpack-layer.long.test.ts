@@ -16,10 +16,10 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { decodeFileName } from "../tar/file-name.js";
-import { type NewTarEntry, TAR_END, tarHeader, tarPadding } from "../tar/write-tar.js";
-import { UnpackBudget } from "./budget.js";
-import { type SkippedMetadata, unpackLayer, type Whiteouts } from "./unpack-layer.js";
+import { decodeFileName } from "../tar/file-name.ts";
+import { type NewTarEntry, TAR_END, tarHeader, tarPadding } from "../tar/write-tar.ts";
+import { UnpackBudget } from "./budget.ts";
+import { type SkippedMetadata, unpackLayer, type Whiteouts } from "./unpack-layer.ts";
 
 type File = NewTarEntry & { readonly text?: string };
 

@@ -29,17 +29,17 @@ import {
 import { basename, dirname, join, relative } from "node:path";
 import { hasCode } from "@sagong/base";
 import { writeAll } from "@sagong/base/real";
-import { ImageError } from "../image-error.js";
-import { decodeFileName, diskPath } from "../tar/file-name.js";
-import { readTar, type TarEntry, type TarItem } from "../tar/read-tar.js";
-import type { UnpackBudget } from "./budget.js";
-import { partsOf, unpackError, RootFolder } from "./root-folder.js";
+import { ImageError } from "../image-error.ts";
+import { decodeFileName, diskPath } from "../tar/file-name.ts";
+import { readTar, type TarEntry, type TarItem } from "../tar/read-tar.ts";
+import type { UnpackBudget } from "./budget.ts";
+import { partsOf, unpackError, RootFolder } from "./root-folder.ts";
 import {
   type Attribute,
   makeSpecialFiles,
   setAttributes,
   type SpecialFile,
-} from "./special-files.js";
+} from "./special-files.ts";
 
 /** `apply`: delete the files that a layer removes. `overlay`: write markers for overlayfs instead. */
 export type Whiteouts = "apply" | "overlay";

@@ -2,8 +2,8 @@
  * Splits a zstd stream into its frames (RFC 8878, 3.1). A `zstd:chunked` layer has frames for each
  * file, and Node 24.16's decoder stops after the first one, without an error.
  */
-import { ImageError } from "../image-error.js";
-import { ByteSource } from "../tar/byte-source.js";
+import { ImageError } from "../image-error.ts";
+import { ByteSource } from "../tar/byte-source.ts";
 
 /** A frame of one block is a buffer, and expands to at most 128 KiB. */
 export type ZstdFrame = AsyncIterable<Uint8Array> | Buffer;

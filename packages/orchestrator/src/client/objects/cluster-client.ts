@@ -38,8 +38,8 @@ import type {
   UndoSincePlan,
 } from "@sagong/client/objects";
 import { type Kubeconfig, RestConnection, RestObjectClient } from "@sagong/client/rest";
-import { ClusterObjects } from "../../cluster-objects.js";
-import { checkString } from "../../known-options.js";
+import { ClusterObjects } from "../../cluster-objects.ts";
+import { checkString } from "../../known-options.ts";
 import {
   type ApplyOptions,
   type HistoryOptions,
@@ -51,8 +51,8 @@ import {
   type UndoOptions,
   type UndoSinceOptions,
   type UrlOptions,
-} from "../../object-options.js";
-import { type ResourceClient, TypedResourceClient } from "./resource-client.js";
+} from "../../object-options.ts";
+import { type ResourceClient, TypedResourceClient } from "./resource-client.ts";
 
 /** A kind for which the client has no property, for example a custom resource. */
 export interface ResourceType<T extends KubeObject = KubeObject> {

@@ -1,7 +1,7 @@
 import { callerGlobal, realClock } from "@sagong/base/real";
 import { findKubeconfig } from "@sagong/client/rest";
-import { checkOptions, type OptionNames } from "../../known-options.js";
-import { type ClusterClient, createClusterClient } from "./cluster-client.js";
+import { checkOptions, type OptionNames } from "../../known-options.ts";
+import { type ClusterClient, createClusterClient } from "./cluster-client.ts";
 
 /** Options of `connectCluster()`. */
 export interface ConnectClusterOptions {

@@ -7,13 +7,13 @@ import {
   checkSelectors,
   checkString,
   type OptionNames,
-} from "../../known-options.js";
+} from "../../known-options.ts";
 import {
   startInformer,
   type InformerOptions,
   type LiveObjects,
   type Selection,
-} from "./informer.js";
+} from "./informer.ts";
 
 /** Options of every call on one object. */
 export interface ObjectOptions {

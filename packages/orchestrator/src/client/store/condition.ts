@@ -3,8 +3,8 @@
  * to etcd's messages.
  */
 import { Compare, CompareResult, CompareTarget } from "@sagong/kv/client";
-import { type Codec, encodeWith, text } from "./codec.js";
-import { encodeKey } from "./key-range.js";
+import { type Codec, encodeWith, text } from "./codec.ts";
+import { encodeKey } from "./key-range.ts";
 
 /** Comparison operator of a condition. */
 export type Comparison = "=" | "!=" | "<" | ">";

@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import { errorText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createEtcdClient, type EtcdClientOptions } from "@sagong/kv/client";
-import { checkOptions, type OptionNames } from "../../known-options.js";
-import { createStoreClient } from "./create-store-client.js";
-import type { StoreClient } from "./store-client.js";
+import { checkOptions, type OptionNames } from "../../known-options.ts";
+import { createStoreClient } from "./create-store-client.ts";
+import type { StoreClient } from "./store-client.ts";
 
 /** Options of `connectStore()`. */
 export interface ConnectStoreOptions {

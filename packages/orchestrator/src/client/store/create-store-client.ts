@@ -12,21 +12,21 @@ import {
   SortTarget,
   type EtcdClient,
 } from "@sagong/kv/client";
-import { EtcdAdmin, type StoreAdmin } from "./admin/store-admin.js";
-import type { CallOptions } from "./call-options.js";
-import { type Codec, encodeWith, text } from "./codec.js";
-import { compareOf } from "./condition.js";
-import { type Election, QueueElection } from "./election.js";
-import { type Entry, entryOf } from "./entry.js";
-import { boundsOf, encodeKey, type KeyRange } from "./key-range.js";
-import { HeldLease, type Lease } from "./lease.js";
-import { HeldLock, type Lock } from "./lock.js";
-import { acquireQueuePosition, type HoldOptions, type QueueDependencies } from "./queue-place.js";
+import { EtcdAdmin, type StoreAdmin } from "./admin/store-admin.ts";
+import type { CallOptions } from "./call-options.ts";
+import { type Codec, encodeWith, text } from "./codec.ts";
+import { compareOf } from "./condition.ts";
+import { type Election, QueueElection } from "./election.ts";
+import { type Entry, entryOf } from "./entry.ts";
+import { boundsOf, encodeKey, type KeyRange } from "./key-range.ts";
+import { HeldLease, type Lease } from "./lease.ts";
+import { HeldLock, type Lock } from "./lock.ts";
+import { acquireQueuePosition, type HoldOptions, type QueueDependencies } from "./queue-place.ts";
 import {
   type SoftwareTransaction,
   transact,
   type TransactOptions,
-} from "./software-transaction.js";
+} from "./software-transaction.ts";
 import type {
   Listing,
   ListOptions,
@@ -36,15 +36,15 @@ import type {
   SortKey,
   StoreClient,
   WatchOptions,
-} from "./store-client.js";
+} from "./store-client.ts";
 import {
   type Operation,
   requestOf,
   resultOf,
   type Transaction,
   type TransactionResult,
-} from "./transaction.js";
-import { ChangeWatch, type Watch } from "./watch.js";
+} from "./transaction.ts";
+import { ChangeWatch, type Watch } from "./watch.ts";
 
 /** Creates the client. Closing it also closes `client`. */
 export function createStoreClient(client: EtcdClient, clock: Clock): StoreClient {

@@ -1,9 +1,9 @@
 /** Leader election between programs. The leader also publishes a value. */
 import { equalBytes } from "@sagong/base";
 import { Queue, setValue } from "@sagong/kv/client";
-import { type Codec, encodeWith } from "./codec.js";
-import { type Entry, entryOf } from "./entry.js";
-import { encodeKey } from "./key-range.js";
+import { type Codec, encodeWith } from "./codec.ts";
+import { type Entry, entryOf } from "./entry.ts";
+import { encodeKey } from "./key-range.ts";
 import {
   acquireQueuePosition,
   type Held,
@@ -11,7 +11,7 @@ import {
   type HoldOptions,
   type QueueDependencies,
   type QueuePositionParts,
-} from "./queue-place.js";
+} from "./queue-place.ts";
 
 /** Options of calls that only observe an election. */
 export interface ObserveOptions {

@@ -1,7 +1,7 @@
 /** A key and its value as programs see them, with text instead of etcd's bytes. */
 import { decodeUtf8 } from "@sagong/base";
 import type { KeyValue } from "@sagong/kv/client";
-import type { Codec } from "./codec.js";
+import type { Codec } from "./codec.ts";
 
 /** A key with its value and metadata, at one revision of the store. */
 export interface Entry<Value = string> {

@@ -1,5 +1,5 @@
 import { encodeUtf8, prefixEnd } from "@sagong/base";
-import { checkString } from "../../known-options.js";
+import { checkString } from "../../known-options.ts";
 
 /** Selects keys: one key, all keys with a prefix, or a range. */
 export type KeyRange =

@@ -1,4 +1,4 @@
-import { type Held, HeldQueuePosition } from "./queue-place.js";
+import { type Held, HeldQueuePosition } from "./queue-place.ts";
 
 /** A held lock. Release it with `unlock()`, or use `await using lock = await store.lock("report")`. */
 export interface Lock extends Held {

@@ -1,7 +1,7 @@
 /** Tests locks and elections: queue order, and what happens to earlier holders. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
-import { startStore, type Store } from "../../store.js";
-import type { StoreClient } from "../index.js";
+import { startStore, type Store } from "../../store.ts";
+import type { StoreClient } from "../index.ts";
 
 let server: Store;
 let store: StoreClient;

@@ -5,9 +5,9 @@
  */
 import { decodeUtf8 } from "@sagong/base";
 import { leave, Queue, type EtcdClient, type JoinResult } from "@sagong/kv/client";
-import type { Condition } from "./condition.js";
-import { encodeKey } from "./key-range.js";
-import type { Lease } from "./lease.js";
+import type { Condition } from "./condition.ts";
+import { encodeKey } from "./key-range.ts";
+import type { Lease } from "./lease.ts";
 
 /** Options of `lock()` and `campaign()`. */
 export interface HoldOptions {

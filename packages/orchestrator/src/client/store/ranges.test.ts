@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { startStore, type Store } from "../../store.js";
-import { key, type StoreClient } from "../index.js";
+import { startStore, type Store } from "../../store.ts";
+import { key, type StoreClient } from "../index.ts";
 
 let server: Store;
 let store: StoreClient;

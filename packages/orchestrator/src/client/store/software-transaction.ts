@@ -4,11 +4,11 @@
  * unchanged. Otherwise the code runs again.
  */
 import { EtcdError, type EtcdClient } from "@sagong/kv/client";
-import type { Codec } from "./codec.js";
-import { compareOf, type Condition, key as keyIs } from "./condition.js";
-import { type Entry, entryOf } from "./entry.js";
-import { encodeKey } from "./key-range.js";
-import { type Operation, requestOf } from "./transaction.js";
+import type { Codec } from "./codec.ts";
+import { compareOf, type Condition, key as keyIs } from "./condition.ts";
+import { type Entry, entryOf } from "./entry.ts";
+import { encodeKey } from "./key-range.ts";
+import { type Operation, requestOf } from "./transaction.ts";
 
 /**
  * Isolation levels:

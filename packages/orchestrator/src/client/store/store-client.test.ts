@@ -3,8 +3,8 @@ import { fileURLToPath } from "node:url";
 import { realClock } from "@sagong/base/real";
 import { createEtcdClient } from "@sagong/kv/client";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { startStore, type Store } from "../../store.js";
-import { CompactedError, connectStore, RpcError, StatusCode, type StoreClient } from "../index.js";
+import { startStore, type Store } from "../../store.ts";
+import { CompactedError, connectStore, RpcError, StatusCode, type StoreClient } from "../index.ts";
 
 let store: Store;
 let client: StoreClient;

@@ -2,18 +2,18 @@
  * The store client's interface for programs. Uses text values instead of etcd's bytes, and plain
  * objects instead of etcd's messages.
  */
-import type { StoreAdmin } from "./admin/store-admin.js";
-import type { CallOptions } from "./call-options.js";
-import type { Codec } from "./codec.js";
-import type { Election } from "./election.js";
-import type { Entry } from "./entry.js";
-import type { KeyRange } from "./key-range.js";
-import type { Lease } from "./lease.js";
-import type { Lock } from "./lock.js";
-import type { HoldOptions } from "./queue-place.js";
-import type { SoftwareTransaction, TransactOptions } from "./software-transaction.js";
-import type { Operation, Transaction, TransactionResult } from "./transaction.js";
-import type { LostChanges, Watch } from "./watch.js";
+import type { StoreAdmin } from "./admin/store-admin.ts";
+import type { CallOptions } from "./call-options.ts";
+import type { Codec } from "./codec.ts";
+import type { Election } from "./election.ts";
+import type { Entry } from "./entry.ts";
+import type { KeyRange } from "./key-range.ts";
+import type { Lease } from "./lease.ts";
+import type { Lock } from "./lock.ts";
+import type { HoldOptions } from "./queue-place.ts";
+import type { SoftwareTransaction, TransactOptions } from "./software-transaction.ts";
+import type { Operation, Transaction, TransactionResult } from "./transaction.ts";
+import type { LostChanges, Watch } from "./watch.ts";
 
 /** Options of calls that read. */
 export interface ReadOptions extends CallOptions {

@@ -9,10 +9,10 @@ import {
   type RequestOp,
   type ResponseOp,
 } from "@sagong/kv/client";
-import { type Codec, encodeWith } from "./codec.js";
-import type { Condition } from "./condition.js";
-import { type Entry, entryOf } from "./entry.js";
-import { boundsOf, encodeKey, type KeyRange } from "./key-range.js";
+import { type Codec, encodeWith } from "./codec.ts";
+import type { Condition } from "./condition.ts";
+import { type Entry, entryOf } from "./entry.ts";
+import { boundsOf, encodeKey, type KeyRange } from "./key-range.ts";
 
 /** One operation of a transaction: `{ put, value }`, `{ get }`, `{ list }` or `{ delete }`. */
 export type Operation<Value = string> =

@@ -1,9 +1,9 @@
 /** Watches: a stream of key changes. */
 import { decodeUtf8 } from "@sagong/base";
 import { CompactedError, type Event, EventType, type EtcdClient } from "@sagong/kv/client";
-import type { Codec } from "./codec.js";
-import { type Entry, entryOf } from "./entry.js";
-import { boundsOf, type KeyRange } from "./key-range.js";
+import type { Codec } from "./codec.ts";
+import { type Entry, entryOf } from "./entry.ts";
+import { boundsOf, type KeyRange } from "./key-range.ts";
 
 /** One change of one key. */
 export interface Change<Value = string> {

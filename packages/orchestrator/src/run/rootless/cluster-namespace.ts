@@ -6,13 +6,13 @@ import { mkdirSync } from "node:fs";
 import { errorText } from "@sagong/base";
 import { runTool } from "@sagong/network/nftables";
 import { clusterNamespacePrefix, nsenterPrefix, hasRunningComponents } from "@sagong/node/runtime";
-import type { ClusterLayout } from "../../layout/layout.js";
-import { ClusterError } from "../../layout/options.js";
-import type { WaitDependencies } from "../../step-dependencies.js";
-import { pollUntil } from "../readiness.js";
-import { NamespaceHolder } from "./namespace-holder.js";
-import { type LocalhostDependencies, SharedLocalhost } from "./shared-localhost.js";
-import { Uplink } from "./uplink.js";
+import type { ClusterLayout } from "../../layout/layout.ts";
+import { ClusterError } from "../../layout/options.ts";
+import type { WaitDependencies } from "../../step-dependencies.ts";
+import { pollUntil } from "../readiness.ts";
+import { NamespaceHolder } from "./namespace-holder.ts";
+import { type LocalhostDependencies, SharedLocalhost } from "./shared-localhost.ts";
+import { Uplink } from "./uplink.ts";
 
 export type NamespaceDependencies = LocalhostDependencies & WaitDependencies;
 

@@ -7,7 +7,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket as DatagramSocket } from "node:dgram";
 import { once } from "node:events";
 import type { Server, Socket } from "node:net";
-import type { SocketAddress, Sockets } from "./sockets.js";
+import type { SocketAddress, Sockets } from "./sockets.ts";
 
 /**
  * The holder's program. Answers each request with a socket or an error. Connections are paused, so

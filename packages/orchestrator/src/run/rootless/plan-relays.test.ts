@@ -6,7 +6,7 @@ import {
   machineRelays,
   objectRelays,
   type DesiredRelay,
-} from "./plan-relays.js";
+} from "./plan-relays.ts";
 
 const NODE = "192.0.2.1";
 

@@ -4,9 +4,9 @@
  */
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { browserPortOf } from "@sagong/base";
-import { type ClusterLayout, HOST } from "../../layout/layout.js";
-import { portsOf } from "../../layout/ports.js";
-import type { RelayRoute } from "./relay.js";
+import { type ClusterLayout, HOST } from "../../layout/layout.ts";
+import { portsOf } from "../../layout/ports.ts";
+import type { RelayRoute } from "./relay.ts";
 
 export interface DesiredRelay extends RelayRoute {
   /**

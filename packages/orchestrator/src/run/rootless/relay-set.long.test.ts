@@ -3,8 +3,8 @@ import type { AddressInfo } from "node:net";
 import { promisify } from "node:util";
 import { createLogger, VirtualClock } from "@sagong/base";
 import { expect, it, onTestFinished } from "vitest";
-import { RelaySet } from "./relay-set.js";
-import { MACHINE_SOCKETS } from "./sockets.js";
+import { RelaySet } from "./relay-set.ts";
+import { MACHINE_SOCKETS } from "./sockets.ts";
 
 const ANY = { host: "127.0.0.1", port: 0 };
 

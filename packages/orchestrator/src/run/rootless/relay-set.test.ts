@@ -4,10 +4,10 @@ import type { AddressInfo, Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { createLogger, type LogRecord, VirtualClock } from "@sagong/base";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { NamespaceHolder } from "./namespace-holder.js";
-import type { DesiredRelay } from "./plan-relays.js";
-import { RelaySet } from "./relay-set.js";
-import { MACHINE_SOCKETS } from "./sockets.js";
+import { NamespaceHolder } from "./namespace-holder.ts";
+import type { DesiredRelay } from "./plan-relays.ts";
+import { RelaySet } from "./relay-set.ts";
+import { MACHINE_SOCKETS } from "./sockets.ts";
 
 const host = "127.0.0.1";
 const ANY = { host, port: 0 };

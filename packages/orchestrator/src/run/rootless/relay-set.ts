@@ -1,8 +1,8 @@
 /** All relays in one direction. A relay that cannot listen is retried at each update. */
 import { type Clock, errorText, hasCode, type Logger } from "@sagong/base";
-import { substitutePort } from "../../layout/privileged-ports.js";
-import type { DesiredRelay } from "./plan-relays.js";
-import { openRelay, type Relay, type RelaySides } from "./relay.js";
+import { substitutePort } from "../../layout/privileged-ports.ts";
+import type { DesiredRelay } from "./plan-relays.ts";
+import { openRelay, type Relay, type RelaySides } from "./relay.ts";
 
 export interface RelaySetDependencies {
   readonly clock: Clock;

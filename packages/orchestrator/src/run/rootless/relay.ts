@@ -3,7 +3,7 @@ import type { Socket as DatagramSocket, RemoteInfo } from "node:dgram";
 import type { AddressInfo, Socket } from "node:net";
 import { realClock } from "@sagong/base/real";
 import { admitOwnUser } from "@sagong/rpc";
-import type { SocketAddress, Sockets } from "./sockets.js";
+import type { SocketAddress, Sockets } from "./sockets.ts";
 
 export interface RelayRoute {
   readonly protocol: "TCP" | "UDP";

@@ -13,17 +13,17 @@ import { connectWithKubeconfig, type ObjectClient } from "@sagong/client";
 import { Informer } from "@sagong/client/informer";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { readSockets } from "@sagong/network/proxy";
-import type { ClusterLayout } from "../../layout/layout.js";
-import { LogFile } from "../log-file.js";
+import type { ClusterLayout } from "../../layout/layout.ts";
+import { LogFile } from "../log-file.ts";
 import {
   componentRelays,
   gatewayRelays,
   type Listener,
   machineRelays,
   objectRelays,
-} from "./plan-relays.js";
-import { RelaySet } from "./relay-set.js";
-import { MACHINE_SOCKETS, type Sockets } from "./sockets.js";
+} from "./plan-relays.ts";
+import { RelaySet } from "./relay-set.ts";
+import { MACHINE_SOCKETS, type Sockets } from "./sockets.ts";
 
 export interface LocalhostDependencies {
   readonly clock: Clock;

@@ -12,8 +12,8 @@ import { join } from "node:path";
 import { type Clock, delay, sleep } from "@sagong/base";
 import { findExecutable, toolFolders } from "@sagong/base/real";
 import { examineTun } from "@sagong/node/runtime";
-import { defaultAddress } from "../../layout/machine-address.js";
-import { LogFile } from "../log-file.js";
+import { defaultAddress } from "../../layout/machine-address.ts";
+import { LogFile } from "../log-file.ts";
 
 export interface UplinkOptions {
   /** A process in the namespace. */

@@ -1,7 +1,7 @@
 /** Compares answers, pairs and events, and describes the first difference. */
-import type { KvPair, KvResponse, StepAnswer } from "../../history/history.js";
-import { describeKey } from "./key-range.js";
-import type { StoreEvent } from "./versioned-store.js";
+import type { KvPair, KvResponse, StepAnswer } from "../../history/history.ts";
+import { describeKey } from "./key-range.ts";
+import type { StoreEvent } from "./versioned-store.ts";
 
 /** The first difference as "what: got, expected"; undefined if there is none. */
 export function differenceOf(got: KvResponse, expected: KvResponse): string | undefined {

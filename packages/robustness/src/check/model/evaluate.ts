@@ -25,9 +25,9 @@ import type {
   TxnCompare,
   TxnOp,
   TxnStep,
-} from "../../history/history.js";
-import type { KeyRange } from "./key-range.js";
-import type { StoreEvent, VersionedStore } from "./versioned-store.js";
+} from "../../history/history.ts";
+import type { KeyRange } from "./key-range.ts";
+import type { StoreEvent, VersionedStore } from "./versioned-store.ts";
 
 export interface Evaluation {
   readonly answer: KvResponse;

@@ -11,8 +11,8 @@
  * last change counts.
  */
 import { compareText } from "@sagong/base";
-import type { KvPair, WatchEvent } from "../../history/history.js";
-import { isInRange, type KeyRange } from "./key-range.js";
+import type { KvPair, WatchEvent } from "../../history/history.ts";
+import { isInRange, type KeyRange } from "./key-range.ts";
 
 /** An event of a revision. `prevKv` is not used. */
 export type StoreEvent = WatchEvent;

@@ -9,10 +9,10 @@ import type {
   WatchAnswer,
   WatchEvent,
   WatchRecord,
-} from "../../history/history.js";
-import { referenceHistory } from "../reference-history.js";
-import { sequenceOf } from "../store-sequence.js";
-import { checkWatches } from "./check-watches.js";
+} from "../../history/history.ts";
+import { referenceHistory } from "../reference-history.ts";
+import { sequenceOf } from "../store-sequence.ts";
+import { checkWatches } from "./check-watches.ts";
 
 // The store in these tests: revision 2 puts `a`, revision 3 puts `a` again, revision 4 puts `b` and
 // `c`, revision 5 deletes `a`, and revision 6 puts `b`.

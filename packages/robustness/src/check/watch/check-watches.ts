@@ -2,28 +2,28 @@
  * Checks every watch in a history against all watch guarantees. Each guarantee has its own
  * function.
  */
-import type { History, Violation } from "../../history/history.js";
-import type { CheckContext } from "../check-context.js";
-import type { StoreSequence } from "../store-sequence.js";
+import type { History, Violation } from "../../history/history.ts";
+import type { CheckContext } from "../check-context.ts";
+import type { StoreSequence } from "../store-sequence.ts";
 import {
   checkWatchCompacted,
   checkWatchFilters,
   checkWatchPrevKv,
   checkWatchContent,
-} from "./watch-content.js";
+} from "./watch-content.ts";
 import {
   checkWatchBookmarkable,
   checkWatchReliable,
   checkWatchResumable,
   checkWatchStart,
-} from "./watch-delivery.js";
+} from "./watch-delivery.ts";
 import {
   checkWatchAtomic,
   checkWatchFragments,
   checkWatchOrdered,
   checkWatchUnique,
-} from "./watch-order.js";
-import { analyzeWatch, type WatchAnalysis } from "./watch-reading.js";
+} from "./watch-order.ts";
+import { analyzeWatch, type WatchAnalysis } from "./watch-reading.ts";
 
 const CHECKS: readonly ((reading: WatchAnalysis) => readonly Violation[])[] = [
   checkWatchOrdered,

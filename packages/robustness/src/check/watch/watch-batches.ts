@@ -2,9 +2,9 @@
  * Reassembles a watch's responses as a client does: combines fragments, and determines each
  * response's kind. Used by the watch checks, and to find a revision's events.
  */
-import type { WatchAnswer, WatchRecord } from "../../history/history.js";
-import { isInRange, type KeyRange } from "../model/key-range.js";
-import type { StoreEvent } from "../model/versioned-store.js";
+import type { WatchAnswer, WatchRecord } from "../../history/history.ts";
+import { isInRange, type KeyRange } from "../model/key-range.ts";
+import type { StoreEvent } from "../model/versioned-store.ts";
 
 export interface WatchBatch {
   /** The moment of the last response (H1). */

@@ -13,12 +13,12 @@
  * Not verified: that a watch from a compacted revision is refused at once. A member that is behind
  * may not know the compaction yet. Its events must then still be correct.
  */
-import type { Violation } from "../../history/history.js";
-import { describeEvent, describePair, isSameEvent, isSamePair } from "../model/compare-answers.js";
-import { isInRange } from "../model/key-range.js";
-import { keyOf } from "../model/versioned-store.js";
-import { rangeOfWatch } from "./watch-batches.js";
-import { type DeliveredEvent, watchViolation, type WatchAnalysis } from "./watch-reading.js";
+import type { Violation } from "../../history/history.ts";
+import { describeEvent, describePair, isSameEvent, isSamePair } from "../model/compare-answers.ts";
+import { isInRange } from "../model/key-range.ts";
+import { keyOf } from "../model/versioned-store.ts";
+import { rangeOfWatch } from "./watch-batches.ts";
+import { type DeliveredEvent, watchViolation, type WatchAnalysis } from "./watch-reading.ts";
 
 export function checkWatchContent(reading: WatchAnalysis): readonly Violation[] {
   const violations: Violation[] = [];

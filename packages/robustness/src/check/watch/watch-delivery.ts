@@ -13,10 +13,10 @@
  *   of a revision before the requested one (etcd #20221). A watch from 0 starts after its creation.
  * Not verified: how soon events arrive; the content of gaps.
  */
-import type { Violation } from "../../history/history.js";
-import { eventRevision } from "../../history/recording.js";
-import { describeEvents } from "../model/compare-answers.js";
-import { type ExpectedEvents, watchViolation, type WatchAnalysis } from "./watch-reading.js";
+import type { Violation } from "../../history/history.ts";
+import { eventRevision } from "../../history/recording.ts";
+import { describeEvents } from "../model/compare-answers.ts";
+import { type ExpectedEvents, watchViolation, type WatchAnalysis } from "./watch-reading.ts";
 
 export function checkWatchReliable(reading: WatchAnalysis): readonly Violation[] {
   const { delivered, expected, record, lastWritten } = reading;

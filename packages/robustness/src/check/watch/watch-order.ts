@@ -13,11 +13,11 @@
  *   events, and nothing else arrives before the last one.
  * Not verified: whether anything is missing between two revisions (watch-delivery.ts).
  */
-import type { Violation } from "../../history/history.js";
-import { describeEvent, isSameEvent } from "../model/compare-answers.js";
-import { keyOf } from "../model/versioned-store.js";
-import type { WatchBatch } from "./watch-batches.js";
-import { watchViolation, type WatchAnalysis } from "./watch-reading.js";
+import type { Violation } from "../../history/history.ts";
+import { describeEvent, isSameEvent } from "../model/compare-answers.ts";
+import { keyOf } from "../model/versioned-store.ts";
+import type { WatchBatch } from "./watch-batches.ts";
+import { watchViolation, type WatchAnalysis } from "./watch-reading.ts";
 
 export function checkWatchOrdered(reading: WatchAnalysis): readonly Violation[] {
   const violations: Violation[] = [];

@@ -1,16 +1,16 @@
 /** A watch together with its expected events. All watch checks take this as input. */
-import type { Operation, Violation, WatchRecord } from "../../history/history.js";
-import { eventRevision } from "../../history/recording.js";
-import type { CheckContext } from "../check-context.js";
-import { isInRange } from "../model/key-range.js";
-import { keyOf, type StoreEvent, type VersionedStore } from "../model/versioned-store.js";
+import type { Operation, Violation, WatchRecord } from "../../history/history.ts";
+import { eventRevision } from "../../history/recording.ts";
+import type { CheckContext } from "../check-context.ts";
+import { isInRange } from "../model/key-range.ts";
+import { keyOf, type StoreEvent, type VersionedStore } from "../model/versioned-store.ts";
 import {
   batchesOf,
   describeWatch,
   firstRevisionOf,
   rangeOfWatch,
   type WatchBatch,
-} from "./watch-batches.js";
+} from "./watch-batches.ts";
 
 export interface WatchAnalysis {
   readonly record: WatchRecord;

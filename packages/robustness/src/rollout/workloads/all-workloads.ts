@@ -1,17 +1,17 @@
 /** All workloads, in the order of the reports. */
-import type { Workload } from "../workload.js";
-import { AUTOSCALER } from "./autoscaler.js";
-import { DISRUPTION_BUDGET } from "./disruption-budget.js";
-import { CRON_JOB } from "./cron-job.js";
-import { DAEMON_SET } from "./daemon-set.js";
-import { DEPLOYMENT } from "./deployment.js";
-import { CONTROLLER_RESTART } from "./controller-restart.js";
-import { JOB } from "./job.js";
-import { LOST_NODE } from "./lost-node.js";
-import { OWNER_DELETION } from "./owner-deletion.js";
-import { SERVICE_CIDR } from "./service-cidr.js";
-import { UNREACHABLE_NODES } from "./unreachable-nodes.js";
-import { STATEFUL_SET } from "./stateful-set.js";
+import type { Workload } from "../workload.ts";
+import { AUTOSCALER } from "./autoscaler.ts";
+import { DISRUPTION_BUDGET } from "./disruption-budget.ts";
+import { CRON_JOB } from "./cron-job.ts";
+import { DAEMON_SET } from "./daemon-set.ts";
+import { DEPLOYMENT } from "./deployment.ts";
+import { CONTROLLER_RESTART } from "./controller-restart.ts";
+import { JOB } from "./job.ts";
+import { LOST_NODE } from "./lost-node.ts";
+import { OWNER_DELETION } from "./owner-deletion.ts";
+import { SERVICE_CIDR } from "./service-cidr.ts";
+import { UNREACHABLE_NODES } from "./unreachable-nodes.ts";
+import { STATEFUL_SET } from "./stateful-set.ts";
 
 export const WORKLOADS: readonly Workload[] = [
   DEPLOYMENT,

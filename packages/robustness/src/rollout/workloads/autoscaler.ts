@@ -16,20 +16,20 @@ import { DEPLOYMENTS, HORIZONTAL_POD_AUTOSCALERS, type KubeObject } from "@sagon
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { HorizontalPodAutoscaler } from "@sagong/api/gen/autoscaling-v2";
 import { addToGroup, type Random, randomBelow } from "@sagong/base";
-import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
-import { LOAD_ANNOTATION } from "../simulated-metrics.js";
-import type { SimulatedProcess } from "../simulated-process.js";
-import type { StoreChange } from "../simulated-store.js";
-import type { Verb } from "../simulated-watch.js";
+import { describeUnfinishedRollout } from "../describe-unfinished-rollout.ts";
+import { LOAD_ANNOTATION } from "../simulated-metrics.ts";
+import type { SimulatedProcess } from "../simulated-process.ts";
+import type { StoreChange } from "../simulated-store.ts";
+import type { Verb } from "../simulated-watch.ts";
 import type {
   CheckerContext,
   UserAction,
   Workload,
   WorkloadChecker,
   WorkloadPlan,
-} from "../workload.js";
-import { labelledTemplate, NAMESPACE } from "./pod-template.js";
-import { create, deletePod, scheduleActions, patch } from "./user-actions.js";
+} from "../workload.ts";
+import { labelledTemplate, NAMESPACE } from "./pod-template.ts";
+import { create, deletePod, scheduleActions, patch } from "./user-actions.ts";
 
 const NAME = "web";
 /** The target usage of each pod. */

@@ -4,9 +4,9 @@
  * still hold (`job.ts`): a manager that starts with stale data would create pods twice.
  */
 import { type Random, randomBelow } from "@sagong/base";
-import type { FaultStep } from "../fault-plan.js";
-import type { Workload, WorkloadPlan } from "../workload.js";
-import { JOB } from "./job.js";
+import type { FaultStep } from "../fault-plan.ts";
+import type { Workload, WorkloadPlan } from "../workload.ts";
+import { JOB } from "./job.ts";
 
 const FIRST_MS = 5_000;
 const DOWN_MS = 1_000;

@@ -7,11 +7,11 @@
 import { CRON_JOBS } from "@sagong/api";
 import type { CronJob, Job } from "@sagong/api/gen/batch-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { filterOwnedBy, ownerOf } from "../object-facts.js";
-import type { StoreChange } from "../simulated-store.js";
-import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
-import { NAMESPACE, templateOf } from "./pod-template.js";
-import { create, scheduleActions, patch } from "./user-actions.js";
+import { filterOwnedBy, ownerOf } from "../object-facts.ts";
+import type { StoreChange } from "../simulated-store.ts";
+import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.ts";
+import { NAMESPACE, templateOf } from "./pod-template.ts";
+import { create, scheduleActions, patch } from "./user-actions.ts";
 
 const NAME = "report";
 const SCHEDULED = "batch.kubernetes.io/cronjob-scheduled-timestamp";

@@ -10,11 +10,11 @@ import { DAEMON_SETS } from "@sagong/api";
 import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { imageOf, isActive, isServing, filterOwnedBy, ownerOf } from "../object-facts.js";
-import type { StoreChange } from "../simulated-store.js";
-import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
-import { labelledTemplate, NAMESPACE, templateOf } from "./pod-template.js";
-import { create, deletePod, scheduleActions, patch } from "./user-actions.js";
+import { imageOf, isActive, isServing, filterOwnedBy, ownerOf } from "../object-facts.ts";
+import type { StoreChange } from "../simulated-store.ts";
+import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.ts";
+import { labelledTemplate, NAMESPACE, templateOf } from "./pod-template.ts";
+import { create, deletePod, scheduleActions, patch } from "./user-actions.ts";
 
 const NAME = "agent";
 const SET = [DAEMON_SETS, NAME] as [typeof DAEMON_SETS, string];

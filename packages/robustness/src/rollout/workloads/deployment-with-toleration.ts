@@ -1,6 +1,6 @@
 /** A Deployment whose pods leave a tainted node quickly. */
 import type { Deployment } from "@sagong/api/gen/apps-v1";
-import { labelledTemplate, NAMESPACE } from "./pod-template.js";
+import { labelledTemplate, NAMESPACE } from "./pod-template.ts";
 
 const NAME = "web";
 /** Replaces the default of 300 s. */

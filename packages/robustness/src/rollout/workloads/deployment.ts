@@ -5,15 +5,15 @@
 import { DEPLOYMENTS } from "@sagong/api";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
-import { RolloutChecker } from "../rollout-checker.js";
-import type { UserAction, UserStep, Workload, WorkloadPlan } from "../workload.js";
+import { describeUnfinishedRollout } from "../describe-unfinished-rollout.ts";
+import { RolloutChecker } from "../rollout-checker.ts";
+import type { UserAction, UserStep, Workload, WorkloadPlan } from "../workload.ts";
 import {
   labelledTemplate,
   NAMESPACE,
   type SimulatedPodBehavior,
   templateOf,
-} from "./pod-template.js";
+} from "./pod-template.ts";
 
 /** Time for the cluster to start before the first rollout. */
 const FIRST_CHANGE_MS = 4_000;

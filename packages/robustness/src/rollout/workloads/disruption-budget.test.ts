@@ -1,11 +1,11 @@
 import { POD_DISRUPTION_BUDGETS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { SimulatedWorld } from "../../world/simulated-world.js";
-import { SimulatedStore } from "../simulated-store.js";
-import type { Verb } from "../simulated-watch.js";
-import { ViolationLog } from "../violation-log.js";
-import { DISRUPTION_BUDGET } from "./disruption-budget.js";
+import { SimulatedWorld } from "../../world/simulated-world.ts";
+import { SimulatedStore } from "../simulated-store.ts";
+import type { Verb } from "../simulated-watch.ts";
+import { ViolationLog } from "../violation-log.ts";
+import { DISRUPTION_BUDGET } from "./disruption-budget.ts";
 
 const POD: Pod = {
   metadata: { name: "a", namespace: "default", uid: "a" },

@@ -9,12 +9,12 @@ import { DEPLOYMENTS, POD_DISRUPTION_BUDGETS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
-import { isServing } from "../object-facts.js";
-import type { StoreChange } from "../simulated-store.js";
-import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
-import { labelledTemplate, NAMESPACE } from "./pod-template.js";
-import { create, deletePod, scheduleActions } from "./user-actions.js";
+import { describeUnfinishedRollout } from "../describe-unfinished-rollout.ts";
+import { isServing } from "../object-facts.ts";
+import type { StoreChange } from "../simulated-store.ts";
+import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.ts";
+import { labelledTemplate, NAMESPACE } from "./pod-template.ts";
+import { create, deletePod, scheduleActions } from "./user-actions.ts";
 
 const NAME = "web";
 const LATE_MS = 30_000;

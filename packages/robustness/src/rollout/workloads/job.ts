@@ -10,11 +10,11 @@ import { JOBS } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { isActive, filterOwnedBy, ownerOf } from "../object-facts.js";
-import type { StoreChange } from "../simulated-store.js";
-import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
-import { NAMESPACE, templateOf } from "./pod-template.js";
-import { create, deletePod, scheduleActions, patch } from "./user-actions.js";
+import { isActive, filterOwnedBy, ownerOf } from "../object-facts.ts";
+import type { StoreChange } from "../simulated-store.ts";
+import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.ts";
+import { NAMESPACE, templateOf } from "./pod-template.ts";
+import { create, deletePod, scheduleActions, patch } from "./user-actions.ts";
 
 const INDEX = "batch.kubernetes.io/job-completion-index";
 const JOBS_AT_ONCE = 2;

@@ -6,12 +6,12 @@
 import { DEPLOYMENTS } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
-import { isServing } from "../object-facts.js";
-import type { StoreChange } from "../simulated-store.js";
-import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
-import { deploymentWithToleration } from "./deployment-with-toleration.js";
-import { create } from "./user-actions.js";
+import { describeUnfinishedRollout } from "../describe-unfinished-rollout.ts";
+import { isServing } from "../object-facts.ts";
+import type { StoreChange } from "../simulated-store.ts";
+import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.ts";
+import { deploymentWithToleration } from "./deployment-with-toleration.ts";
+import { create } from "./user-actions.ts";
 
 const SAFETY_MS = 200_000;
 const LOST_MS = 170_000;

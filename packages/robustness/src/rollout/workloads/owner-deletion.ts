@@ -14,19 +14,19 @@ import { DEPLOYMENTS, NAMESPACES } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Namespace } from "@sagong/api/gen/core-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
-import { filterOwnedBy } from "../object-facts.js";
-import { EPOCH_MS } from "../simulated-process.js";
-import type { StoreChange } from "../simulated-store.js";
+import { describeUnfinishedRollout } from "../describe-unfinished-rollout.ts";
+import { filterOwnedBy } from "../object-facts.ts";
+import { EPOCH_MS } from "../simulated-process.ts";
+import type { StoreChange } from "../simulated-store.ts";
 import type {
   CheckerContext,
   UserAction,
   Workload,
   WorkloadChecker,
   WorkloadPlan,
-} from "../workload.js";
-import { labelledTemplate, NAMESPACE } from "./pod-template.js";
-import { create, scheduleActions } from "./user-actions.js";
+} from "../workload.ts";
+import { labelledTemplate, NAMESPACE } from "./pod-template.ts";
+import { create, scheduleActions } from "./user-actions.ts";
 
 const NAMES = ["a", "b"];
 const TEAM = "team";

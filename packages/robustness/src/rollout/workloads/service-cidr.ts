@@ -12,10 +12,10 @@ import type { Service } from "@sagong/api/gen/core-v1";
 import type { ServiceCIDR } from "@sagong/api/gen/networking-v1";
 import { SERVICE_CIDRS } from "@sagong/api/kinds";
 import { randomBelow } from "@sagong/base";
-import { EPOCH_MS } from "../simulated-process.js";
-import type { CheckerContext, UserAction, Workload, WorkloadChecker } from "../workload.js";
-import { NAMESPACE } from "./pod-template.js";
-import { create, scheduleActions } from "./user-actions.js";
+import { EPOCH_MS } from "../simulated-process.ts";
+import type { CheckerContext, UserAction, Workload, WorkloadChecker } from "../workload.ts";
+import { NAMESPACE } from "./pod-template.ts";
+import { create, scheduleActions } from "./user-actions.ts";
 
 const RANGES: readonly number[] = [0, 1];
 const FOLDER = "/servicecidrs/";

@@ -13,11 +13,11 @@ import { STATEFUL_SETS } from "@sagong/api";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { imageOf, isReady, isServing, filterOwnedBy, ownerOf } from "../object-facts.js";
-import type { StoreChange } from "../simulated-store.js";
-import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
-import { labelledTemplate, NAMESPACE, templateOf } from "./pod-template.js";
-import { create, deletePod, scheduleActions, patch } from "./user-actions.js";
+import { imageOf, isReady, isServing, filterOwnedBy, ownerOf } from "../object-facts.ts";
+import type { StoreChange } from "../simulated-store.ts";
+import type { CheckerContext, Workload, WorkloadChecker, WorkloadPlan } from "../workload.ts";
+import { labelledTemplate, NAMESPACE, templateOf } from "./pod-template.ts";
+import { create, deletePod, scheduleActions, patch } from "./user-actions.ts";
 
 const NAME = "db";
 const SET = [STATEFUL_SETS, NAME] as [typeof STATEFUL_SETS, string];

@@ -6,10 +6,10 @@
  */
 import { DEPLOYMENTS } from "@sagong/api";
 import { type Random, randomBelow } from "@sagong/base";
-import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
-import type { Workload, WorkloadPlan } from "../workload.js";
-import { deploymentWithToleration } from "./deployment-with-toleration.js";
-import { create } from "./user-actions.js";
+import { describeUnfinishedRollout } from "../describe-unfinished-rollout.ts";
+import type { Workload, WorkloadPlan } from "../workload.ts";
+import { deploymentWithToleration } from "./deployment-with-toleration.ts";
+import { create } from "./user-actions.ts";
 
 const SAFETY_MS = 200_000;
 /**

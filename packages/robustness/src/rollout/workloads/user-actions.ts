@@ -1,7 +1,7 @@
 /** Shorthands for the actions of a workload's user. */
 import type { KubeObject, Resource } from "@sagong/api";
 import { type Random, randomBelow } from "@sagong/base";
-import type { UserAction, UserStep } from "../workload.js";
+import type { UserAction, UserStep } from "../workload.ts";
 
 /** Time for the cluster to start before the first change. */
 const FIRST_CHANGE_MS = 4_000;

@@ -12,20 +12,20 @@
  */
 import { setMaxListeners } from "node:events";
 import { errorText } from "@sagong/base";
-import type { CallOptions } from "../../channel.js";
-import type { EncodedMessage } from "../../message/encoded-message.js";
-import type { MessageType } from "../../message/message-type.js";
-import type { AnyMethod } from "../../message/method.js";
-import { RpcError, StatusCode } from "../../status.js";
-import { toRpcError } from "../../to-rpc-error.js";
-import { encodeMessageParts } from "../grpc/message-writer.js";
-import { MessageReader, onlyMessageOf } from "../grpc/message-reader.js";
-import type { HeaderField } from "../hpack/header-field.js";
-import type { ClientSocket } from "./client-socket.js";
-import { DeadlineHolder, type DeadlineTimer } from "../deadline-timer.js";
-import { inflate } from "../inflate.js";
-import type { RequestFields } from "./request-fields.js";
-import { errorOfReset, parseResponseEnd, parseResponseHead } from "./response-fields.js";
+import type { CallOptions } from "../../channel.ts";
+import type { EncodedMessage } from "../../message/encoded-message.ts";
+import type { MessageType } from "../../message/message-type.ts";
+import type { AnyMethod } from "../../message/method.ts";
+import { RpcError, StatusCode } from "../../status.ts";
+import { toRpcError } from "../../to-rpc-error.ts";
+import { encodeMessageParts } from "../grpc/message-writer.ts";
+import { MessageReader, onlyMessageOf } from "../grpc/message-reader.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
+import type { ClientSocket } from "./client-socket.ts";
+import { DeadlineHolder, type DeadlineTimer } from "../deadline-timer.ts";
+import { inflate } from "../inflate.ts";
+import type { RequestFields } from "./request-fields.ts";
+import { errorOfReset, parseResponseEnd, parseResponseHead } from "./response-fields.ts";
 
 /** The parts of a channel that its calls share. */
 export interface CallHost {

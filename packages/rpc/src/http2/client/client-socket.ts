@@ -10,16 +10,16 @@
 import type { Socket } from "node:net";
 import { type Clock, errorText, type Timer } from "@sagong/base";
 import { SocketWriter } from "@sagong/base/real";
-import type { ChannelTimeouts } from "../../channel-options.js";
-import { RpcError, StatusCode } from "../../status.js";
-import { ClientConnection } from "../connection/client-connection.js";
-import type { ClientEvent } from "../connection/connection-event.js";
-import { type ConnectionLimits, DEFAULT_LIMITS } from "../connection/limits.js";
-import { StreamMap } from "../connection/stream-map.js";
-import { PROCESS_WINDOW_BUDGET } from "../connection/window-budget.js";
-import { ErrorCode } from "../frames/error-code.js";
-import type { HeaderField } from "../hpack/header-field.js";
-import type { ClientCall } from "./client-call.js";
+import type { ChannelTimeouts } from "../../channel-options.ts";
+import { RpcError, StatusCode } from "../../status.ts";
+import { ClientConnection } from "../connection/client-connection.ts";
+import type { ClientEvent } from "../connection/connection-event.ts";
+import { type ConnectionLimits, DEFAULT_LIMITS } from "../connection/limits.ts";
+import { StreamMap } from "../connection/stream-map.ts";
+import { PROCESS_WINDOW_BUDGET } from "../connection/window-budget.ts";
+import { ErrorCode } from "../frames/error-code.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
+import type { ClientCall } from "./client-call.ts";
 
 /** Time after which a closed connection is destroyed, even if the server has not read the rest. */
 const CLOSE_TIMEOUT_MS = 1_000;

@@ -9,7 +9,7 @@ import {
   type SecureContext,
 } from "node:tls";
 import { outgoingSettings, trustOptions } from "@sagong/base/real";
-import type { ChannelOptions, Endpoint } from "../../channel-options.js";
+import type { ChannelOptions, Endpoint } from "../../channel-options.ts";
 
 export interface SocketEvents {
   connected(): void;

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer as createTcpServer, type Socket } from "node:net";
 import { VirtualClock } from "@sagong/base";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { StatusCode } from "../../status.js";
+import { StatusCode } from "../../status.ts";
 import {
   check,
   closeAll,
@@ -11,7 +11,7 @@ import {
   REQUEST,
   serve,
   respondOk,
-} from "./testing/channel-server.js";
+} from "./testing/channel-server.ts";
 
 const EMPTY_SETTINGS = Buffer.from("000000040000000000", "hex");
 const SETTINGS_ACK = "000000040100000000";

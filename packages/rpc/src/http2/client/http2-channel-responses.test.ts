@@ -1,8 +1,8 @@
 import { constants } from "node:http2";
 import { gzipSync } from "node:zlib";
 import { afterEach, describe, expect, it } from "vitest";
-import { StatusCode } from "../../status.js";
-import { prefixMessage } from "../grpc/message-writer.js";
+import { StatusCode } from "../../status.ts";
+import { prefixMessage } from "../grpc/message-writer.ts";
 import {
   type Answer,
   check,
@@ -13,7 +13,7 @@ import {
   REQUEST,
   serve,
   respondOk,
-} from "./testing/channel-server.js";
+} from "./testing/channel-server.ts";
 
 afterEach(closeAll);
 

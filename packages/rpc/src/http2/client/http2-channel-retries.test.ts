@@ -1,8 +1,8 @@
 import { constants, type ServerHttp2Stream } from "node:http2";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { HealthCheckRequest } from "../../gen/health.js";
-import { StatusCode } from "../../status.js";
-import { prefixMessage } from "../grpc/message-writer.js";
+import { HealthCheckRequest } from "../../gen/health.ts";
+import { StatusCode } from "../../status.ts";
+import { prefixMessage } from "../grpc/message-writer.ts";
 import {
   check,
   closeAll,
@@ -13,7 +13,7 @@ import {
   serve,
   respondOk,
   watch,
-} from "./testing/channel-server.js";
+} from "./testing/channel-server.ts";
 
 afterEach(closeAll);
 

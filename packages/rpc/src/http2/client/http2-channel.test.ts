@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders } from "node:http2";
 import { afterEach, describe, expect, it } from "vitest";
-import { HealthCheckRequest } from "../../gen/health.js";
-import { StatusCode } from "../../status.js";
+import { HealthCheckRequest } from "../../gen/health.ts";
+import { StatusCode } from "../../status.ts";
 import {
   check,
   closeAll,
@@ -10,7 +10,7 @@ import {
   REQUEST,
   serve,
   respondOk,
-} from "./testing/channel-server.js";
+} from "./testing/channel-server.ts";
 
 afterEach(closeAll);
 

@@ -29,19 +29,19 @@ import {
   type ChannelTimeouts,
   RECONNECT_MAX_MS,
   RECONNECT_MIN_MS,
-} from "../../channel-options.js";
-import type { CallOptions, Channel, DuplexCall } from "../../channel.js";
-import type { EncodedMessage } from "../../message/encoded-message.js";
-import type { MethodDescriptor } from "../../message/method.js";
-import type { TlsMaterial } from "../../server.js";
-import { channelClosedError, NO_CONNECTION, RpcError, StatusCode } from "../../status.js";
-import { DeadlineTimer } from "../deadline-timer.js";
-import type { CallHost, ClientCall } from "./client-call.js";
-import { ClientSocket, type SocketOwner } from "./client-socket.js";
-import { connectSocket, secureContextOf } from "./connect-socket.js";
-import { ClientStreamCall, UnaryCall } from "./one-response-call.js";
-import { RequestFields } from "./request-fields.js";
-import { DuplexStreamCall, ServerStreamCall } from "./response-stream-call.js";
+} from "../../channel-options.ts";
+import type { CallOptions, Channel, DuplexCall } from "../../channel.ts";
+import type { EncodedMessage } from "../../message/encoded-message.ts";
+import type { MethodDescriptor } from "../../message/method.ts";
+import type { TlsMaterial } from "../../server.ts";
+import { channelClosedError, NO_CONNECTION, RpcError, StatusCode } from "../../status.ts";
+import { DeadlineTimer } from "../deadline-timer.ts";
+import type { CallHost, ClientCall } from "./client-call.ts";
+import { ClientSocket, type SocketOwner } from "./client-socket.ts";
+import { connectSocket, secureContextOf } from "./connect-socket.ts";
+import { ClientStreamCall, UnaryCall } from "./one-response-call.ts";
+import { RequestFields } from "./request-fields.ts";
+import { DuplexStreamCall, ServerStreamCall } from "./response-stream-call.ts";
 
 const RECONNECT: BackoffPolicy = {
   firstMs: RECONNECT_MIN_MS,

@@ -3,15 +3,15 @@
  * decoded after the server has reported success.
  */
 import { EMPTY_BYTES } from "@sagong/base";
-import type { CallOptions } from "../../channel.js";
-import type { AnyMethod } from "../../message/method.js";
-import { RpcError, StatusCode } from "../../status.js";
-import { toRpcError } from "../../to-rpc-error.js";
-import type { HeaderField } from "../hpack/header-field.js";
-import { Interruption } from "../../interruption.js";
-import { type CallHost, ClientCall } from "./client-call.js";
-import type { ClientSocket } from "./client-socket.js";
-import { callEndedError, RequestSender } from "./request-sender.js";
+import type { CallOptions } from "../../channel.ts";
+import type { AnyMethod } from "../../message/method.ts";
+import { RpcError, StatusCode } from "../../status.ts";
+import { toRpcError } from "../../to-rpc-error.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
+import { Interruption } from "../../interruption.ts";
+import { type CallHost, ClientCall } from "./client-call.ts";
+import type { ClientSocket } from "./client-socket.ts";
+import { callEndedError, RequestSender } from "./request-sender.ts";
 
 export interface PromiseCallbacks {
   readonly resolve: (response: unknown) => void;

@@ -1,8 +1,8 @@
 /** The header fields of gRPC requests (gRPC over HTTP/2, "Requests"). */
-import type { CallOptions } from "../../channel.js";
-import { type Metadata, RpcError, StatusCode } from "../../status.js";
-import { checkTrailerFields } from "../connection/message-fields.js";
-import type { HeaderField } from "../hpack/header-field.js";
+import type { CallOptions } from "../../channel.ts";
+import { type Metadata, RpcError, StatusCode } from "../../status.ts";
+import { checkTrailerFields } from "../connection/message-fields.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
 
 /**
  * Maximum number of cached header lists and timeouts. Programs have fewer methods than this, and

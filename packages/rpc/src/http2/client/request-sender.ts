@@ -3,8 +3,8 @@
  * wait while the windows or the socket are full. Sent requests are kept until the server answers,
  * up to a small limit. They can then be sent again if the server did not process the stream.
  */
-import { RpcError, StatusCode } from "../../status.js";
-import type { ClientSocket } from "./client-socket.js";
+import { RpcError, StatusCode } from "../../status.ts";
+import type { ClientSocket } from "./client-socket.ts";
 
 /** Maximum bytes of sent requests to keep. Above this limit the call is not retried. */
 const KEPT_BYTES_MAX = 64 * 1024;

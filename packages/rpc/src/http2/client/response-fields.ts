@@ -4,9 +4,9 @@
  * were reset ("Errors").
  */
 import { decodeUtf8 } from "@sagong/base";
-import { type Metadata, RpcError, StatusCode } from "../../status.js";
-import { ErrorCode } from "../frames/error-code.js";
-import type { HeaderField } from "../hpack/header-field.js";
+import { type Metadata, RpcError, StatusCode } from "../../status.ts";
+import { ErrorCode } from "../frames/error-code.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
 
 export interface ResponseHead {
   /** Whether messages may be compressed with gzip, the only encoding that the client accepts. */

@@ -2,7 +2,7 @@
  * Queues one call's responses as bytes until the caller reads them. While the queue is over its
  * limit, the stream's window stays closed, so the server has to wait.
  */
-import { Fifo } from "../fifo.js";
+import { Fifo } from "../fifo.ts";
 
 /** Maximum bytes of unread responses before the server must wait. */
 const UNREAD_BYTES_MAX = 64 * 1024;

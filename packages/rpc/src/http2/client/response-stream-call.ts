@@ -3,15 +3,15 @@
  * decoded when they are read. If the server ends the call, the caller can still read the responses
  * that have arrived. If the client ends the call, unread responses are dropped.
  */
-import type { CallOptions, DuplexCall } from "../../channel.js";
-import type { AnyMethod } from "../../message/method.js";
-import { RpcError, StatusCode } from "../../status.js";
-import { toRpcError } from "../../to-rpc-error.js";
-import type { HeaderField } from "../hpack/header-field.js";
-import { type CallHost, ClientCall } from "./client-call.js";
-import type { ClientSocket } from "./client-socket.js";
-import { callEndedError, RequestSender } from "./request-sender.js";
-import { ResponseQueue } from "./response-queue.js";
+import type { CallOptions, DuplexCall } from "../../channel.ts";
+import type { AnyMethod } from "../../message/method.ts";
+import { RpcError, StatusCode } from "../../status.ts";
+import { toRpcError } from "../../to-rpc-error.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
+import { type CallHost, ClientCall } from "./client-call.ts";
+import type { ClientSocket } from "./client-socket.ts";
+import { callEndedError, RequestSender } from "./request-sender.ts";
+import { ResponseQueue } from "./response-queue.ts";
 
 type Result = IteratorResult<unknown, undefined>;
 

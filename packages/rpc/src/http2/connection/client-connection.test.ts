@@ -1,10 +1,10 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { ErrorCode } from "../frames/error-code.js";
-import { DEFAULT_FRAME_BYTES, DEFAULT_WINDOW, SettingId } from "../frames/frame.js";
-import { fieldsOf, OK } from "../testing/raw-peer.js";
-import { POST, RawServer } from "../testing/raw-server.js";
-import { DEFAULT_LIMITS } from "./limits.js";
+import { ErrorCode } from "../frames/error-code.ts";
+import { DEFAULT_FRAME_BYTES, DEFAULT_WINDOW, SettingId } from "../frames/frame.ts";
+import { fieldsOf, OK } from "../testing/raw-peer.ts";
+import { POST, RawServer } from "../testing/raw-server.ts";
+import { DEFAULT_LIMITS } from "./limits.ts";
 
 const { streamWindow, connectionWindow, idleFrames, settings } = DEFAULT_LIMITS;
 const PING = new Uint8Array(8);

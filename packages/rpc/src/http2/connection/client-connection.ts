@@ -1,11 +1,11 @@
 /** The client's side of one HTTP/2 connection. For its responsibilities and its use see `Connection`. */
 import { encodeUtf8 } from "@sagong/base";
-import { CLIENT_PREFACE, DEFAULT_WINDOW, SettingId } from "../frames/frame.js";
-import type { HeaderField } from "../hpack/header-field.js";
-import { ClientState } from "./client-state.js";
-import { Connection } from "./connection.js";
-import type { ConnectionLimits } from "./limits.js";
-import type { ConnectionDependencies } from "./server-connection.js";
+import { CLIENT_PREFACE, DEFAULT_WINDOW, SettingId } from "../frames/frame.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
+import { ClientState } from "./client-state.ts";
+import { Connection } from "./connection.ts";
+import type { ConnectionLimits } from "./limits.ts";
+import type { ConnectionDependencies } from "./server-connection.ts";
 
 export interface RequestOptions {
   /** Whether the request has no content. */

@@ -4,14 +4,14 @@
  * §8.1, §8.7).
  */
 import { assert } from "@sagong/base";
-import { ConnectionError, ErrorCode } from "../frames/error-code.js";
-import { type Setting, SettingId, STREAM_ID_MAX } from "../frames/frame.js";
-import type { HeaderField } from "../hpack/header-field.js";
-import type { HeaderList } from "../hpack/hpack-decoder.js";
-import type { ClientEvent, ConnectionEvent } from "./connection-event.js";
-import { ConnectionState } from "./connection-state.js";
-import { checkResponseFields, type ResponseCheck } from "./message-fields.js";
-import type { Stream } from "./stream.js";
+import { ConnectionError, ErrorCode } from "../frames/error-code.ts";
+import { type Setting, SettingId, STREAM_ID_MAX } from "../frames/frame.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
+import type { HeaderList } from "../hpack/hpack-decoder.ts";
+import type { ClientEvent, ConnectionEvent } from "./connection-event.ts";
+import { ConnectionState } from "./connection-state.ts";
+import { checkResponseFields, type ResponseCheck } from "./message-fields.ts";
+import type { Stream } from "./stream.ts";
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 

@@ -1,5 +1,5 @@
 /** The events of a connection. Byte arrays are views: copy data that you keep. */
-import type { HeaderField } from "../hpack/header-field.js";
+import type { HeaderField } from "../hpack/header-field.ts";
 
 /** Events of both sides. */
 export type ConnectionEvent =

@@ -9,20 +9,20 @@
  * C4. Bytes from the window budget return when their stream or the connection ends.
  */
 import { type Clock, encodeUtf8, equalBytes } from "@sagong/base";
-import { ConnectionError, ErrorCode } from "../frames/error-code.js";
-import { DEFAULT_WINDOW, type Setting, SettingId } from "../frames/frame.js";
-import { FrameWriter } from "../frames/frame-writer.js";
-import type { HeaderList } from "../hpack/hpack-decoder.js";
-import { TokenBucket } from "./token-bucket.js";
-import { ClosedStreams } from "./closed-streams.js";
-import type { ClientEvent, ServerEvent } from "./connection-event.js";
-import type { ConnectionLimits } from "./limits.js";
-import { ReceiveWindow } from "./receive-window.js";
-import { Sender } from "./sender.js";
-import { Stream } from "./stream.js";
-import { StreamMap } from "./stream-map.js";
-import type { WindowBudget } from "./window-budget.js";
-import { WindowEstimator } from "./window-estimator.js";
+import { ConnectionError, ErrorCode } from "../frames/error-code.ts";
+import { DEFAULT_WINDOW, type Setting, SettingId } from "../frames/frame.ts";
+import { FrameWriter } from "../frames/frame-writer.ts";
+import type { HeaderList } from "../hpack/hpack-decoder.ts";
+import { TokenBucket } from "./token-bucket.ts";
+import { ClosedStreams } from "./closed-streams.ts";
+import type { ClientEvent, ServerEvent } from "./connection-event.ts";
+import type { ConnectionLimits } from "./limits.ts";
+import { ReceiveWindow } from "./receive-window.ts";
+import { Sender } from "./sender.ts";
+import { Stream } from "./stream.ts";
+import { StreamMap } from "./stream-map.ts";
+import type { WindowBudget } from "./window-budget.ts";
+import { WindowEstimator } from "./window-estimator.ts";
 
 const PROBE_PING: Uint8Array = encodeUtf8("link bdp");
 

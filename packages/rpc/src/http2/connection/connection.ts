@@ -9,14 +9,14 @@
  * received data. `ServerConnection` and `ClientConnection` define how streams begin.
  */
 import { assert, AssertionError } from "@sagong/base";
-import { ConnectionError, ErrorCode } from "../frames/error-code.js";
-import { DEFAULT_FRAME_BYTES, DEFAULT_WINDOW, type Frame } from "../frames/frame.js";
-import { FrameParser } from "../frames/frame-parser.js";
-import { HpackError } from "../hpack/hpack-error.js";
-import type { ClientEvent, ServerEvent } from "./connection-event.js";
-import type { ConnectionState } from "./connection-state.js";
-import { InboundFrames } from "./inbound-frames.js";
-import type { Stream } from "./stream.js";
+import { ConnectionError, ErrorCode } from "../frames/error-code.ts";
+import { DEFAULT_FRAME_BYTES, DEFAULT_WINDOW, type Frame } from "../frames/frame.ts";
+import { FrameParser } from "../frames/frame-parser.ts";
+import { HpackError } from "../hpack/hpack-error.ts";
+import type { ClientEvent, ServerEvent } from "./connection-event.ts";
+import type { ConnectionState } from "./connection-state.ts";
+import { InboundFrames } from "./inbound-frames.ts";
+import type { Stream } from "./stream.ts";
 
 type AnyState = ConnectionState<ServerEvent> | ConnectionState<ClientEvent>;
 type EventOf<State> = State extends ConnectionState<infer Event> ? Event : never;

@@ -3,8 +3,8 @@
  * within limits. Until a block is complete, no other frame may arrive.
  */
 import { concatBytes } from "@sagong/base";
-import { ConnectionError, ErrorCode } from "../frames/error-code.js";
-import type { ContinuationFrame, Frame, HeadersFrame } from "../frames/frame.js";
+import { ConnectionError, ErrorCode } from "../frames/error-code.ts";
+import type { ContinuationFrame, Frame, HeadersFrame } from "../frames/frame.ts";
 
 export interface FieldBlock {
   readonly streamId: number;

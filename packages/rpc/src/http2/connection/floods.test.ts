@@ -1,11 +1,11 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { ErrorCode } from "../frames/error-code.js";
-import { DEFAULT_FRAME_BYTES } from "../frames/frame.js";
-import type { FrameWriter } from "../frames/frame-writer.js";
-import { GET, RawClient } from "../testing/raw-client.js";
-import { fieldsOf, OK } from "../testing/raw-peer.js";
-import { DEFAULT_LIMITS, pingLimits } from "./limits.js";
+import { ErrorCode } from "../frames/error-code.ts";
+import { DEFAULT_FRAME_BYTES } from "../frames/frame.ts";
+import type { FrameWriter } from "../frames/frame-writer.ts";
+import { GET, RawClient } from "../testing/raw-client.ts";
+import { fieldsOf, OK } from "../testing/raw-peer.ts";
+import { DEFAULT_LIMITS, pingLimits } from "./limits.ts";
 
 const PING = new Uint8Array(8);
 const { resets, settings, idleFrames, fieldBlockBytesMax, continuationFramesMax } = DEFAULT_LIMITS;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { ErrorCode } from "../frames/error-code.js";
-import { DEFAULT_WINDOW, SettingId, WINDOW_MAX } from "../frames/frame.js";
-import { RawClient } from "../testing/raw-client.js";
-import { OK } from "../testing/raw-peer.js";
-import { DEFAULT_LIMITS } from "./limits.js";
+import { ErrorCode } from "../frames/error-code.ts";
+import { DEFAULT_WINDOW, SettingId, WINDOW_MAX } from "../frames/frame.ts";
+import { RawClient } from "../testing/raw-client.ts";
+import { OK } from "../testing/raw-peer.ts";
+import { DEFAULT_LIMITS } from "./limits.ts";
 
 const { streamWindow, queuedBytesMax } = DEFAULT_LIMITS;
 

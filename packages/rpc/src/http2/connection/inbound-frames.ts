@@ -4,7 +4,7 @@
  * `ConnectionError` or `HpackError`.
  */
 import { unreachable } from "@sagong/base";
-import { ConnectionError, ErrorCode, protocolError } from "../frames/error-code.js";
+import { ConnectionError, ErrorCode, protocolError } from "../frames/error-code.ts";
 import type {
   DataFrame,
   Frame,
@@ -12,14 +12,14 @@ import type {
   Setting,
   StreamErrorFrame,
   WindowUpdateFrame,
-} from "../frames/frame.js";
-import { type HeaderList, HpackDecoder } from "../hpack/hpack-decoder.js";
-import type { ClientEvent, ServerEvent } from "./connection-event.js";
-import type { ConnectionState } from "./connection-state.js";
-import { type FieldBlock, FieldBlockAssembler } from "./field-block.js";
-import { checkTrailerFields, type MessageCheck, trimValues } from "./message-fields.js";
-import type { HeaderField } from "../hpack/header-field.js";
-import type { Stream } from "./stream.js";
+} from "../frames/frame.ts";
+import { type HeaderList, HpackDecoder } from "../hpack/hpack-decoder.ts";
+import type { ClientEvent, ServerEvent } from "./connection-event.ts";
+import type { ConnectionState } from "./connection-state.ts";
+import { type FieldBlock, FieldBlockAssembler } from "./field-block.ts";
+import { checkTrailerFields, type MessageCheck, trimValues } from "./message-fields.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
+import type { Stream } from "./stream.ts";
 
 export class InboundFrames {
   readonly #state: ConnectionState<ServerEvent> | ConnectionState<ClientEvent>;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { GET } from "../testing/raw-client.js";
-import { fieldsOf } from "../testing/raw-peer.js";
-import { checkRequestFields, checkTrailerFields, trimValues } from "./message-fields.js";
+import { GET } from "../testing/raw-client.ts";
+import { fieldsOf } from "../testing/raw-peer.ts";
+import { checkRequestFields, checkTrailerFields, trimValues } from "./message-fields.ts";
 
 const fault = (fields: Record<string, string>): string | undefined =>
   checkRequestFields(fieldsOf(fields)).fault;

@@ -2,7 +2,7 @@
  * Checks whether a header or trailer section is valid (RFC 9113 §8.1.1, §8.2, §8.3). An invalid one
  * is an error of its stream.
  */
-import type { HeaderField } from "../hpack/header-field.js";
+import type { HeaderField } from "../hpack/header-field.ts";
 
 /** A token (RFC 9110 §5.6.2) in lower case, optionally after a colon (RFC 9113 §8.2.1). */
 const FIELD_NAME = /^:?[!#$%&'*+\-.^_`|~0-9a-z]+$/;

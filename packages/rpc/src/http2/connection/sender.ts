@@ -12,11 +12,11 @@
  * to be ended waits in `#endings`, because that needs no window.
  * S2. `outputBytesMax` is exceeded by at most one frame, not counting headers and control frames.
  */
-import { DEFAULT_FRAME_BYTES, DEFAULT_WINDOW, WINDOW_MAX } from "../frames/frame.js";
-import type { FrameWriter } from "../frames/frame-writer.js";
-import type { HeaderField } from "../hpack/header-field.js";
-import { HpackEncoder } from "../hpack/hpack-encoder.js";
-import type { Stream } from "./stream.js";
+import { DEFAULT_FRAME_BYTES, DEFAULT_WINDOW, WINDOW_MAX } from "../frames/frame.ts";
+import type { FrameWriter } from "../frames/frame-writer.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
+import { HpackEncoder } from "../hpack/hpack-encoder.ts";
+import type { Stream } from "./stream.ts";
 
 export interface SenderLimits {
   readonly outputBytesMax: number;

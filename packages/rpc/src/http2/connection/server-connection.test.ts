@@ -1,9 +1,9 @@
 import { encodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { ErrorCode } from "../frames/error-code.js";
-import { CLIENT_PREFACE, DEFAULT_FRAME_BYTES, SettingId } from "../frames/frame.js";
-import { GET, RawClient } from "../testing/raw-client.js";
-import { fieldsOf, OK } from "../testing/raw-peer.js";
+import { ErrorCode } from "../frames/error-code.ts";
+import { CLIENT_PREFACE, DEFAULT_FRAME_BYTES, SettingId } from "../frames/frame.ts";
+import { GET, RawClient } from "../testing/raw-client.ts";
+import { fieldsOf, OK } from "../testing/raw-peer.ts";
 
 const PING = Uint8Array.of(1, 2, 3, 4, 5, 6, 7, 8);
 

@@ -1,14 +1,14 @@
 /** The server's side of one HTTP/2 connection. For its responsibilities and its use see `Connection`. */
 import { AssertionError, type Clock, encodeUtf8, equalBytes } from "@sagong/base";
-import { ConnectionError, ErrorCode } from "../frames/error-code.js";
-import { CLIENT_PREFACE, DEFAULT_WINDOW, SettingId } from "../frames/frame.js";
-import type { HeaderField } from "../hpack/header-field.js";
-import { Connection } from "./connection.js";
-import type { ConnectionLimits } from "./limits.js";
-import type { HeaderOptions } from "./sender.js";
-import { ServerState } from "./server-state.js";
-import type { StreamEnding } from "./stream.js";
-import type { WindowBudget } from "./window-budget.js";
+import { ConnectionError, ErrorCode } from "../frames/error-code.ts";
+import { CLIENT_PREFACE, DEFAULT_WINDOW, SettingId } from "../frames/frame.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
+import { Connection } from "./connection.ts";
+import type { ConnectionLimits } from "./limits.ts";
+import type { HeaderOptions } from "./sender.ts";
+import { ServerState } from "./server-state.ts";
+import type { StreamEnding } from "./stream.ts";
+import type { WindowBudget } from "./window-budget.ts";
 
 const SHARED_HEAD: HeaderOptions = { endStream: false, isShared: true };
 const PREFACE: Uint8Array = encodeUtf8(CLIENT_PREFACE);

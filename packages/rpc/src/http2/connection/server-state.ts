@@ -1,13 +1,13 @@
 /** The server's state of a connection: the streams that the client opens, and an orderly shutdown (§6.8). */
 import { encodeUtf8, equalBytes } from "@sagong/base";
-import { ConnectionError, ErrorCode, protocolError } from "../frames/error-code.js";
-import { SettingId, STREAM_ID_MAX } from "../frames/frame.js";
-import type { HeaderField } from "../hpack/header-field.js";
-import type { HeaderList } from "../hpack/hpack-decoder.js";
-import type { ConnectionEvent, ServerEvent } from "./connection-event.js";
-import { ConnectionState } from "./connection-state.js";
-import { checkRequestFields, type MessageCheck } from "./message-fields.js";
-import type { Stream } from "./stream.js";
+import { ConnectionError, ErrorCode, protocolError } from "../frames/error-code.ts";
+import { SettingId, STREAM_ID_MAX } from "../frames/frame.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
+import type { HeaderList } from "../hpack/hpack-decoder.ts";
+import type { ConnectionEvent, ServerEvent } from "./connection-event.ts";
+import { ConnectionState } from "./connection-state.ts";
+import { checkRequestFields, type MessageCheck } from "./message-fields.ts";
+import type { Stream } from "./stream.ts";
 
 /** The status for a header list that is too large (RFC 6585 §5), as RFC 9113 §10.5.1 recommends. */
 const TOO_LARGE: readonly HeaderField[] = [{ name: ":status", value: "431" }];

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { StreamMap } from "./stream-map.js";
+import { StreamMap } from "./stream-map.ts";
 
 describe("StreamMap", () => {
   it("behaves like a Map through random inserts and deletes", async () => {

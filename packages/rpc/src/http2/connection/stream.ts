@@ -14,8 +14,8 @@
  * If a response ends before its request, the server or else the client ends the stream with
  * RST_STREAM NO_ERROR (§8.1). So no stream stays half-closed in the other direction.
  */
-import type { HeaderField } from "../hpack/header-field.js";
-import type { ReceiveWindow } from "./receive-window.js";
+import type { HeaderField } from "../hpack/header-field.ts";
+import type { ReceiveWindow } from "./receive-window.ts";
 
 /** The frame that ends a stream after its queued data. */
 export type StreamEnding =

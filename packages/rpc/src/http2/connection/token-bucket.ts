@@ -1,5 +1,5 @@
 /** A token bucket that limits how many frames of a kind a peer may send; see limits.ts. */
-import type { TokenBucketLimits } from "./limits.js";
+import type { TokenBucketLimits } from "./limits.ts";
 
 export class TokenBucket {
   readonly #limits: TokenBucketLimits;

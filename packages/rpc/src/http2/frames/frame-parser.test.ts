@@ -1,10 +1,10 @@
 import { concatBytes, toHex } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { ConnectionError, ErrorCode } from "./error-code.js";
-import { DEFAULT_FRAME_BYTES, type Frame } from "./frame.js";
-import { FrameParser } from "./frame-parser.js";
-import { FrameWriter } from "./frame-writer.js";
+import { ConnectionError, ErrorCode } from "./error-code.ts";
+import { DEFAULT_FRAME_BYTES, type Frame } from "./frame.ts";
+import { FrameParser } from "./frame-parser.ts";
+import { FrameWriter } from "./frame-writer.ts";
 
 function framesOf(chunks: readonly Uint8Array[], frameBytesMax = DEFAULT_FRAME_BYTES): Frame[] {
   const parser = new FrameParser({ frameBytesMax });

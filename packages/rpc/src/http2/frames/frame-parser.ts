@@ -6,9 +6,9 @@
  * if the sender had split it there. Only DATA with padding is buffered, because the end of its
  * content is unknown until the frame is complete.
  */
-import { ConnectionError, ErrorCode } from "./error-code.js";
-import { Flag, FRAME_HEADER_BYTES, type Frame, FrameType } from "./frame.js";
-import { type FrameHeader, parseFrame } from "./parse-frame.js";
+import { ConnectionError, ErrorCode } from "./error-code.ts";
+import { Flag, FRAME_HEADER_BYTES, type Frame, FrameType } from "./frame.ts";
+import { type FrameHeader, parseFrame } from "./parse-frame.ts";
 
 export interface FrameParserOptions {
   /** Our SETTINGS_MAX_FRAME_SIZE: the largest accepted payload. */

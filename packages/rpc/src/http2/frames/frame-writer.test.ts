@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { FrameWriter } from "./frame-writer.js";
+import { FrameWriter } from "./frame-writer.ts";
 
 describe("FrameWriter", () => {
   it("reuses its memory, but keeps the bytes that were not taken", () => {

@@ -3,8 +3,8 @@
  * Small payloads are copied after their headers. Large payloads become separate parts, and must not
  * change until they are sent.
  */
-import type { ErrorCode } from "./error-code.js";
-import { Flag, FRAME_HEADER_BYTES, FrameType, type Setting } from "./frame.js";
+import type { ErrorCode } from "./error-code.ts";
+import { Flag, FRAME_HEADER_BYTES, FrameType, type Setting } from "./frame.ts";
 
 /** Size of the slabs from which small frames are cut. */
 const SLAB_BYTES = 32_768;

@@ -2,7 +2,7 @@
  * HTTP/2 frames (RFC 9113 §4, §6) as values, and the constants of their encoding. Payloads are
  * views of the parsed bytes: copy data that you keep.
  */
-import type { ErrorCode } from "./error-code.js";
+import type { ErrorCode } from "./error-code.ts";
 
 export const FRAME_HEADER_BYTES = 9;
 /** The initial SETTINGS_MAX_FRAME_SIZE (§4.2). Every endpoint must accept it, and we accept no more. */

@@ -1,8 +1,8 @@
 import { fromHex } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { ConnectionError, ErrorCode } from "./error-code.js";
-import { Flag, type Frame, FrameType } from "./frame.js";
-import { parseFrame } from "./parse-frame.js";
+import { ConnectionError, ErrorCode } from "./error-code.ts";
+import { Flag, type Frame, FrameType } from "./frame.ts";
+import { parseFrame } from "./parse-frame.ts";
 
 type TypeName = keyof typeof FrameType;
 

@@ -3,7 +3,7 @@
  * frame: sizes, stream numbers, padding, values. The connection's state is not checked here.
  * Priorities are deprecated (§5.3.2), so only their size is checked.
  */
-import { ConnectionError, ErrorCode, protocolError } from "./error-code.js";
+import { ConnectionError, ErrorCode, protocolError } from "./error-code.ts";
 import {
   DEFAULT_FRAME_BYTES,
   Flag,
@@ -13,7 +13,7 @@ import {
   type Setting,
   SettingId,
   WINDOW_MAX,
-} from "./frame.js";
+} from "./frame.ts";
 
 const PRIORITY_BYTES = 5;
 const SETTING_BYTES = 6;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { RpcError, StatusCode } from "../../status.js";
-import { metadataOf, parseRequestHead, parseTimeout } from "../server/request-head.js";
-import { errorTrailers, percentEncode, trailersOnly } from "../server/response-fields.js";
-import { fieldsOf } from "../testing/raw-peer.js";
+import { RpcError, StatusCode } from "../../status.ts";
+import { metadataOf, parseRequestHead, parseTimeout } from "../server/request-head.ts";
+import { errorTrailers, percentEncode, trailersOnly } from "../server/response-fields.ts";
+import { fieldsOf } from "../testing/raw-peer.ts";
 
 const HEAD = { ":method": "POST", ":path": "/a.B/C", "content-type": "application/grpc" };
 

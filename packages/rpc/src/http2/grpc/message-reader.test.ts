@@ -1,9 +1,9 @@
 import { concatBytes, toHex } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { StatusCode } from "../../status.js";
-import { MessageReader, onlyMessageOf } from "./message-reader.js";
-import { prefixMessage } from "./message-writer.js";
+import { StatusCode } from "../../status.ts";
+import { MessageReader, onlyMessageOf } from "./message-reader.ts";
+import { prefixMessage } from "./message-writer.ts";
 
 const reader = (): MessageReader => new MessageReader({ messageBytesMax: 1_000 });
 

@@ -4,7 +4,7 @@
  * memory.
  */
 import { EMPTY_BYTES, uninitializedBytes } from "@sagong/base";
-import { RpcError, StatusCode } from "../../status.js";
+import { RpcError, StatusCode } from "../../status.ts";
 
 /** Length of the prefix: a flag (1: compressed), and the message's length in four big-endian bytes. */
 export const PREFIX_BYTES = 5;

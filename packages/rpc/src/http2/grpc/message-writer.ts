@@ -2,10 +2,10 @@
  * Encodes messages as stream content. Each message gets a prefix with a flag and the message
  * length.
  */
-import { EncodedMessage, encodeMessage } from "../../message/encoded-message.js";
-import type { MessageType } from "../../message/message-type.js";
-import { Writer } from "../../message/writer.js";
-import { PREFIX_BYTES } from "./message-reader.js";
+import { EncodedMessage, encodeMessage } from "../../message/encoded-message.ts";
+import type { MessageType } from "../../message/message-type.ts";
+import { Writer } from "../../message/writer.ts";
+import { PREFIX_BYTES } from "./message-reader.ts";
 
 /** Largest message that is copied: above it, sending separate parts is cheaper. */
 const COPIED_BYTES_MAX = 4_096;

@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { BlockReader } from "./block-reader.js";
-import { BlockWriter } from "./block-writer.js";
-import { HpackError } from "./hpack-error.js";
+import { BlockReader } from "./block-reader.ts";
+import { BlockWriter } from "./block-writer.ts";
+import { HpackError } from "./hpack-error.ts";
 
 const read = (prefixBits: number, ...bytes: number[]): number =>
   new BlockReader(Uint8Array.from(bytes)).readInteger(prefixBits);

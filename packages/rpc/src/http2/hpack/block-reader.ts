@@ -2,8 +2,8 @@
  * Reads HPACK's two primitives, integers and strings (RFC 7541 §5), from one header block. Never
  * reads beyond the block, and throws only `HpackError`.
  */
-import { HpackError } from "./hpack-error.js";
-import { huffmanDecode } from "./huffman.js";
+import { HpackError } from "./hpack-error.ts";
+import { huffmanDecode } from "./huffman.ts";
 
 /**
  * Maximum number of octets after the prefix. Four octets hold 28 bits, far more than any size in a

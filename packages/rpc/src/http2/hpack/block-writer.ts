@@ -1,5 +1,5 @@
 /** Writes HPACK's integers and strings (RFC 7541 §5) into one header block. */
-import { huffmanBytes, huffmanEncode } from "./huffman.js";
+import { huffmanBytes, huffmanEncode } from "./huffman.ts";
 
 const INITIAL_BYTES = 256;
 const HUFFMAN = 0x80;

@@ -4,7 +4,7 @@
  *
  * Invariant: `bytes` is the sum of the entries' sizes, and `bytes <= bytesMax`.
  */
-import { fieldBytes, type HeaderField } from "./header-field.js";
+import { fieldBytes, type HeaderField } from "./header-field.ts";
 
 /** The array is compacted after this many slots at its front are unused. */
 const GONE_MAX = 256;

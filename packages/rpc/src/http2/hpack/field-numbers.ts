@@ -2,7 +2,7 @@
  * Finds the number of a header field by name and value, or by name alone. Names and values are used
  * directly as keys, because V8 caches their hashes.
  */
-import type { HeaderField } from "./header-field.js";
+import type { HeaderField } from "./header-field.ts";
 
 interface NameIndexEntry {
   /** The number of the field that was added last. */

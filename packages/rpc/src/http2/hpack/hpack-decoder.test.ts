@@ -1,10 +1,10 @@
 import { concatBytes, fromHex } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { fieldBytes, type HeaderField } from "./header-field.js";
-import { DEFAULT_TABLE_BYTES, HpackDecoder } from "./hpack-decoder.js";
-import { HpackEncoder } from "./hpack-encoder.js";
-import { HpackError } from "./hpack-error.js";
+import { fieldBytes, type HeaderField } from "./header-field.ts";
+import { DEFAULT_TABLE_BYTES, HpackDecoder } from "./hpack-decoder.ts";
+import { HpackEncoder } from "./hpack-encoder.ts";
+import { HpackError } from "./hpack-error.ts";
 
 const hex = (text: string): Uint8Array => fromHex(text.replaceAll(" ", "")) ?? new Uint8Array();
 

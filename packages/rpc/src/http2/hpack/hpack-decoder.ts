@@ -9,11 +9,11 @@
  * block, which the caller limits.
  */
 import { equalBytes } from "@sagong/base";
-import { BlockReader } from "./block-reader.js";
-import { DynamicTable } from "./dynamic-table.js";
-import { fieldBytes, type HeaderField } from "./header-field.js";
-import { HpackError } from "./hpack-error.js";
-import { STATIC_TABLE } from "./static-table.js";
+import { BlockReader } from "./block-reader.ts";
+import { DynamicTable } from "./dynamic-table.ts";
+import { fieldBytes, type HeaderField } from "./header-field.ts";
+import { HpackError } from "./hpack-error.ts";
+import { STATIC_TABLE } from "./static-table.ts";
 
 /** The table's size before any SETTINGS (RFC 9113 §6.5.2). */
 export const DEFAULT_TABLE_BYTES = 4_096;

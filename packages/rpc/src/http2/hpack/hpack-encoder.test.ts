@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { HeaderField } from "./header-field.js";
-import { HpackDecoder } from "./hpack-decoder.js";
-import { HpackEncoder } from "./hpack-encoder.js";
+import type { HeaderField } from "./header-field.ts";
+import { HpackDecoder } from "./hpack-decoder.ts";
+import { HpackEncoder } from "./hpack-encoder.ts";
 
 const octets = fc.string({
   unit: fc.nat(255).map((code) => String.fromCharCode(code)),

@@ -5,12 +5,12 @@
  * Lists that are sent often, such as the headers of every response, should use `encodeShared`. When
  * all of their fields are in a table, their block is cached until the table changes.
  */
-import { BlockWriter } from "./block-writer.js";
-import { DynamicTable } from "./dynamic-table.js";
-import { FieldIndex } from "./field-numbers.js";
-import { fieldBytes, type HeaderField, type HeaderIndexing } from "./header-field.js";
-import { DEFAULT_TABLE_BYTES } from "./hpack-decoder.js";
-import { STATIC_TABLE } from "./static-table.js";
+import { BlockWriter } from "./block-writer.ts";
+import { DynamicTable } from "./dynamic-table.ts";
+import { FieldIndex } from "./field-numbers.ts";
+import { fieldBytes, type HeaderField, type HeaderIndexing } from "./header-field.ts";
+import { DEFAULT_TABLE_BYTES } from "./hpack-decoder.ts";
+import { STATIC_TABLE } from "./static-table.ts";
 
 /** Maximum table size that we use, even if the peer offers more. Responses repeat only a few fields. */
 const TABLE_BYTES_MAX = 4_096;

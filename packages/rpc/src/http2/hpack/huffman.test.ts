@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { HpackError } from "./hpack-error.js";
-import { huffmanBytes, huffmanDecode, huffmanEncode } from "./huffman.js";
+import { HpackError } from "./hpack-error.ts";
+import { huffmanBytes, huffmanDecode, huffmanEncode } from "./huffman.ts";
 
 function encode(text: string): Uint8Array {
   const bytes = new Uint8Array(huffmanBytes(text));

@@ -4,7 +4,7 @@
  * the lengths below define the whole code. The decoder reads four bits per step with a table of
  * states. The shortest code has five bits, so a step produces at most one symbol.
  */
-import { HpackError } from "./hpack-error.js";
+import { HpackError } from "./hpack-error.ts";
 
 /** End of string. Its code pads the last octet, and must not appear as a symbol. */
 const EOS = 256;

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { fromHex, toHex } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import type { HeaderField, HeaderIndexing } from "./header-field.js";
-import { HpackDecoder } from "./hpack-decoder.js";
-import { HpackEncoder } from "./hpack-encoder.js";
+import type { HeaderField, HeaderIndexing } from "./header-field.ts";
+import { HpackDecoder } from "./hpack-decoder.ts";
+import { HpackEncoder } from "./hpack-encoder.ts";
 
 const TESTDATA = new URL("../../../test/testdata/hpack/rfc7541-appendix-c.txt", import.meta.url);
 

@@ -1,5 +1,5 @@
 /** HPACK's static table (RFC 7541 Appendix A), with the indices 1 to 61. */
-import type { HeaderField } from "./header-field.js";
+import type { HeaderField } from "./header-field.ts";
 
 /** The first row has index 0 here, and 1 in HPACK. */
 export const STATIC_TABLE: readonly HeaderField[] = (

@@ -1,7 +1,7 @@
 import { concatBytes } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { BodyParts } from "./body-parts.js";
+import { BodyParts } from "./body-parts.ts";
 
 describe("BodyParts", () => {
   it("returns copies of the pushed data in order, for any mix of pushes and reads", async () => {

@@ -1,6 +1,6 @@
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { TimeoutMonitor, type WatchedConnection } from "./connection-timeouts.js";
+import { TimeoutMonitor, type WatchedConnection } from "./connection-timeouts.ts";
 
 const TIMES = { setupMs: 30, silenceMs: 1_000, answerMs: 20, headMs: 10, stallMs: 60 };
 

@@ -3,16 +3,16 @@
  * the stream's window stays closed. If the client does not read the response, the response waits in
  * the connection's queue and the handler sees backpressure.
  */
-import type { PeerIdentity } from "../../handler.js";
-import type { PeerCertificateInfo } from "../../listener/peer-identity.js";
-import type { HeaderOptions, HttpRequest, HttpResponse } from "../../http/http-exchange.js";
-import { httpDate } from "../../http/http-date.js";
-import type { RpcError } from "../../status.js";
-import { BodyParts } from "./body-parts.js";
-import { validateTrailerField } from "../connection/message-fields.js";
-import { ErrorCode } from "../frames/error-code.js";
-import type { HeaderField } from "../hpack/header-field.js";
-import type { StreamHost, StreamHandler } from "./stream-user.js";
+import type { PeerIdentity } from "../../handler.ts";
+import type { PeerCertificateInfo } from "../../listener/peer-identity.ts";
+import type { HeaderOptions, HttpRequest, HttpResponse } from "../../http/http-exchange.ts";
+import { httpDate } from "../../http/http-date.ts";
+import type { RpcError } from "../../status.ts";
+import { BodyParts } from "./body-parts.ts";
+import { validateTrailerField } from "../connection/message-fields.ts";
+import { ErrorCode } from "../frames/error-code.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
+import type { StreamHost, StreamHandler } from "./stream-user.ts";
 
 /** Shared by all requests: a stack trace per request would cost more than its headers. */
 const REQUEST_IS_OVER = new Error("the request is over");

@@ -2,17 +2,17 @@ import { once } from "node:events";
 import { connect } from "node:http2";
 import { encodeUtf8 } from "@sagong/base";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { HealthCheckRequest, HealthCheckResponse, HealthService } from "../../gen/health.js";
-import { createGrpcJsChannel } from "../../grpc-js/channel.js";
-import { implement, type ServerCall } from "../../handler.js";
-import { EncodedMessage } from "../../message/encoded-message.js";
-import type { MethodDescriptor } from "../../message/method.js";
-import { StatusCode } from "../../status.js";
-import { EchoService, echoService } from "../../testing/echo-service.js";
-import { createHttp2Channel } from "../client/http2-channel.js";
-import { DEFAULT_LIMITS } from "../connection/limits.js";
-import { prefixMessage } from "../grpc/message-writer.js";
-import { createHttp2Server } from "./http2-server.js";
+import { HealthCheckRequest, HealthCheckResponse, HealthService } from "../../gen/health.ts";
+import { createGrpcJsChannel } from "../../grpc-js/channel.ts";
+import { implement, type ServerCall } from "../../handler.ts";
+import { EncodedMessage } from "../../message/encoded-message.ts";
+import type { MethodDescriptor } from "../../message/method.ts";
+import { StatusCode } from "../../status.ts";
+import { EchoService, echoService } from "../../testing/echo-service.ts";
+import { createHttp2Channel } from "../client/http2-channel.ts";
+import { DEFAULT_LIMITS } from "../connection/limits.ts";
+import { prefixMessage } from "../grpc/message-writer.ts";
+import { createHttp2Server } from "./http2-server.ts";
 
 const LARGE_BYTES = 300_000;
 const LARGE = {

@@ -3,10 +3,10 @@
  * Options and behaviour are the same as those of the grpc-js adapter.
  */
 import { realClock } from "@sagong/base/real";
-import type { ServiceImplementation } from "../../handler.js";
-import { type HttpHandler, respondNotFound } from "../../http/http-exchange.js";
-import { adaptHttpHandler, adaptUpgrades } from "../../http/node-exchange.js";
-import { ConnectionListener, type Http2Socket } from "../../listener/connection-listener.js";
+import type { ServiceImplementation } from "../../handler.ts";
+import { type HttpHandler, respondNotFound } from "../../http/http-exchange.ts";
+import { adaptHttpHandler, adaptUpgrades } from "../../http/node-exchange.ts";
+import { ConnectionListener, type Http2Socket } from "../../listener/connection-listener.ts";
 import type {
   ListenAddress,
   ListenRequest,
@@ -14,13 +14,13 @@ import type {
   RpcServerOptions,
   UnauthenticatedLimits,
   Traffic,
-} from "../../server.js";
-import { type ConnectionTimeouts, DEFAULT_TIMES } from "./connection-timeouts.js";
-import { type ConnectionLimits, DEFAULT_LIMITS, pingLimits } from "../connection/limits.js";
-import { DeadlineTimer } from "../deadline-timer.js";
-import { ReceiveBudget } from "./receive-budget.js";
-import type { MethodEntry } from "./request-meanings.js";
-import { ServerSocket } from "./server-socket.js";
+} from "../../server.ts";
+import { type ConnectionTimeouts, DEFAULT_TIMES } from "./connection-timeouts.ts";
+import { type ConnectionLimits, DEFAULT_LIMITS, pingLimits } from "../connection/limits.ts";
+import { DeadlineTimer } from "../deadline-timer.ts";
+import { ReceiveBudget } from "./receive-budget.ts";
+import type { MethodEntry } from "./request-meanings.ts";
+import { ServerSocket } from "./server-socket.ts";
 
 const DEFAULT_MAX_REQUEST_BYTES = 2 * 1024 * 1024;
 const DEFAULT_GRACE_MS = 5_000;

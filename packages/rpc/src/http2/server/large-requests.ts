@@ -8,7 +8,7 @@
  * L3 waiting requests continue in the order of their arrival.
  */
 import type { Timer } from "@sagong/base";
-import type { StreamHost } from "./stream-user.js";
+import type { StreamHost } from "./stream-user.ts";
 
 /** The windows become narrow when the incomplete requests have announced this size. */
 const ANNOUNCED_BYTES_MAX = 16 * 1024 * 1024;

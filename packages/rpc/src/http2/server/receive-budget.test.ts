@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { StatusCode } from "../../status.js";
-import { ReceiveBudget } from "./receive-budget.js";
+import { StatusCode } from "../../status.ts";
+import { ReceiveBudget } from "./receive-budget.ts";
 
 describe("ReceiveBudget.take()", () => {
   it("refuses bytes above its limit, and reuses released bytes", () => {

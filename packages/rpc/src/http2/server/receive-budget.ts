@@ -4,7 +4,7 @@
  * before the message is complete. Without this budget a client could start thousands of large
  * messages and finish none.
  */
-import { RpcError, StatusCode } from "../../status.js";
+import { RpcError, StatusCode } from "../../status.ts";
 
 export class ReceiveBudget {
   #bytesMax: number;

@@ -1,6 +1,6 @@
 /** Parses the header fields of a gRPC request (gRPC over HTTP/2, "Requests"). */
-import type { HeaderField } from "../hpack/header-field.js";
-import type { Metadata } from "../../status.js";
+import type { HeaderField } from "../hpack/header-field.ts";
+import type { Metadata } from "../../status.ts";
 
 export interface RequestHead {
   readonly path: string;

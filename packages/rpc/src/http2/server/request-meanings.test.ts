@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { HealthService } from "../../gen/health.js";
-import { StatusCode } from "../../status.js";
-import { GET } from "../testing/raw-client.js";
-import { fieldsOf } from "../testing/raw-peer.js";
-import { RequestRouteCache } from "./request-meanings.js";
+import { HealthService } from "../../gen/health.ts";
+import { StatusCode } from "../../status.ts";
+import { GET } from "../testing/raw-client.ts";
+import { fieldsOf } from "../testing/raw-peer.ts";
+import { RequestRouteCache } from "./request-meanings.ts";
 
 const { check } = HealthService.methods;
 const handler = (): unknown => ({ status: 1 });

@@ -2,11 +2,11 @@
  * Interprets the header sections of one connection. Clients repeat their requests, and the decoder
  * returns the same list object for the same block. The result can therefore be found by identity.
  */
-import type { AnyMethod } from "../../message/method.js";
-import { RpcError, StatusCode } from "../../status.js";
-import { GZIP, IDENTITY, type NonGrpcRequest, parseRequestHead } from "./request-head.js";
-import type { HeaderField } from "../hpack/header-field.js";
-import type { CallRequest } from "./server-call.js";
+import type { AnyMethod } from "../../message/method.ts";
+import { RpcError, StatusCode } from "../../status.ts";
+import { GZIP, IDENTITY, type NonGrpcRequest, parseRequestHead } from "./request-head.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
+import type { CallRequest } from "./server-call.ts";
 
 /** Number of cached lists. The decoder caches the same number of blocks. */
 const KNOWN_MAX = 8;

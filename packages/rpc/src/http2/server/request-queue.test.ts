@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
-import { HealthCheckRequest } from "../../gen/health.js";
-import { RequestQueue } from "./request-queue.js";
+import { HealthCheckRequest } from "../../gen/health.ts";
+import { RequestQueue } from "./request-queue.ts";
 
 const encodeRequest = (service: string): Uint8Array =>
   HealthCheckRequest.encode(HealthCheckRequest.create({ service }));

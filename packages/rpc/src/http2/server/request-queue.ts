@@ -6,8 +6,8 @@
  * Q1. Requests are delivered in order, followed once by the end or the failure.
  * Q2. A handler that has stopped reading gets nothing more. Later requests count as unread.
  */
-import type { MessageType } from "../../message/message-type.js";
-import { Fifo } from "../fifo.js";
+import type { MessageType } from "../../message/message-type.ts";
+import { Fifo } from "../fifo.ts";
 
 /** Overhead per waiting request. Without it, any number of empty requests could wait. */
 const REQUEST_OVERHEAD_BYTES = 128;

@@ -1,9 +1,9 @@
 /** The header and trailer fields of gRPC responses (gRPC over HTTP/2, "Responses"). */
 import { encodeUtf8 } from "@sagong/base";
-import { checkTrailerFields } from "../connection/message-fields.js";
-import { GZIP } from "./request-head.js";
-import type { HeaderField } from "../hpack/header-field.js";
-import { type RpcError, StatusCode } from "../../status.js";
+import { checkTrailerFields } from "../connection/message-fields.ts";
+import { GZIP } from "./request-head.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
+import { type RpcError, StatusCode } from "../../status.ts";
 
 /** The head of every response that has messages. */
 export const RESPONSE_HEAD: readonly HeaderField[] = [

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import { ResponsePump } from "./response-pump.js";
+import { ResponsePump } from "./response-pump.ts";
 
 function createSink(takes: number) {
   const log: unknown[] = [];

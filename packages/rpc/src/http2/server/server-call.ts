@@ -7,28 +7,28 @@
  * handler has no effect on it.
  */
 import { gzipSync } from "node:zlib";
-import type { CallConnection, PeerIdentity, ServerCall } from "../../handler.js";
-import { EncodedMessage } from "../../message/encoded-message.js";
-import type { AnyMethod } from "../../message/method.js";
-import { type Metadata, RpcError, StatusCode } from "../../status.js";
-import { toRpcError } from "../../to-rpc-error.js";
-import { DeadlineHolder, type DeadlineTimer } from "../deadline-timer.js";
-import { inflate } from "../inflate.js";
-import type { StreamEnding } from "../connection/stream.js";
-import { MessageReader } from "../grpc/message-reader.js";
-import { encodeMessageParts, encodeBatchParts, type Deflate } from "../grpc/message-writer.js";
-import { GZIP, metadataOf, type RequestHead } from "./request-head.js";
+import type { CallConnection, PeerIdentity, ServerCall } from "../../handler.ts";
+import { EncodedMessage } from "../../message/encoded-message.ts";
+import type { AnyMethod } from "../../message/method.ts";
+import { type Metadata, RpcError, StatusCode } from "../../status.ts";
+import { toRpcError } from "../../to-rpc-error.ts";
+import { DeadlineHolder, type DeadlineTimer } from "../deadline-timer.ts";
+import { inflate } from "../inflate.ts";
+import type { StreamEnding } from "../connection/stream.ts";
+import { MessageReader } from "../grpc/message-reader.ts";
+import { encodeMessageParts, encodeBatchParts, type Deflate } from "../grpc/message-writer.ts";
+import { GZIP, metadataOf, type RequestHead } from "./request-head.ts";
 import {
   errorTrailers,
   GZIP_RESPONSE_HEAD,
   OK_TRAILERS,
   RESPONSE_HEAD,
   trailersOnly,
-} from "./response-fields.js";
-import type { HeaderField } from "../hpack/header-field.js";
-import type { LargeRequests } from "./large-requests.js";
-import type { ReceiveBudget } from "./receive-budget.js";
-import type { StreamHost, StreamHandler } from "./stream-user.js";
+} from "./response-fields.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
+import type { LargeRequests } from "./large-requests.ts";
+import type { ReceiveBudget } from "./receive-budget.ts";
+import type { StreamHost, StreamHandler } from "./stream-user.ts";
 
 const OK_ENDING: StreamEnding = { kind: "trailers", fields: OK_TRAILERS, isShared: true };
 /** The fastest gzip level, because compression blocks all other work. */

@@ -8,26 +8,26 @@ import {
 } from "node:net";
 import { encodeUtf8, VirtualClock } from "@sagong/base";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { HealthCheckRequest, HealthService } from "../../gen/health.js";
-import { StatusCode } from "../../status.js";
-import { DEFAULT_LIMITS } from "../connection/limits.js";
-import { DeadlineTimer } from "../deadline-timer.js";
-import { ErrorCode } from "../frames/error-code.js";
+import { HealthCheckRequest, HealthService } from "../../gen/health.ts";
+import { StatusCode } from "../../status.ts";
+import { DEFAULT_LIMITS } from "../connection/limits.ts";
+import { DeadlineTimer } from "../deadline-timer.ts";
+import { ErrorCode } from "../frames/error-code.ts";
 import {
   CLIENT_PREFACE,
   DEFAULT_FRAME_BYTES,
   FRAME_BYTES_LIMIT,
   type Frame,
-} from "../frames/frame.js";
-import { FrameParser } from "../frames/frame-parser.js";
-import { FrameWriter } from "../frames/frame-writer.js";
-import { prefixMessage } from "../grpc/message-writer.js";
-import { HpackDecoder } from "../hpack/hpack-decoder.js";
-import { HpackEncoder } from "../hpack/hpack-encoder.js";
-import { fieldsOf } from "../testing/raw-peer.js";
-import { DEFAULT_TIMES } from "./connection-timeouts.js";
-import { ReceiveBudget } from "./receive-budget.js";
-import { ServerSocket } from "./server-socket.js";
+} from "../frames/frame.ts";
+import { FrameParser } from "../frames/frame-parser.ts";
+import { FrameWriter } from "../frames/frame-writer.ts";
+import { prefixMessage } from "../grpc/message-writer.ts";
+import { HpackDecoder } from "../hpack/hpack-decoder.ts";
+import { HpackEncoder } from "../hpack/hpack-encoder.ts";
+import { fieldsOf } from "../testing/raw-peer.ts";
+import { DEFAULT_TIMES } from "./connection-timeouts.ts";
+import { ReceiveBudget } from "./receive-budget.ts";
+import { ServerSocket } from "./server-socket.ts";
 
 const { check } = HealthService.methods;
 const BUDGET_BYTES = 100_000;

@@ -7,33 +7,33 @@ import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
 import { type Clock, EMPTY_BYTES } from "@sagong/base";
 import { shareReadBuffer, SocketWriter } from "@sagong/base/real";
-import type { PeerIdentity } from "../../handler.js";
-import { type PeerCertificateInfo, presentedCertificateOf } from "../../listener/peer-identity.js";
-import type { HttpHandler } from "../../http/http-exchange.js";
-import type { Http2Socket } from "../../listener/connection-listener.js";
-import { RpcError, StatusCode } from "../../status.js";
-import type { DeadlineTimer } from "../deadline-timer.js";
-import type { ServerEvent } from "../connection/connection-event.js";
-import type { ConnectionLimits } from "../connection/limits.js";
-import { ServerConnection } from "../connection/server-connection.js";
-import { StreamMap } from "../connection/stream-map.js";
-import { PROCESS_WINDOW_BUDGET } from "../connection/window-budget.js";
+import type { PeerIdentity } from "../../handler.ts";
+import { type PeerCertificateInfo, presentedCertificateOf } from "../../listener/peer-identity.ts";
+import type { HttpHandler } from "../../http/http-exchange.ts";
+import type { Http2Socket } from "../../listener/connection-listener.ts";
+import { RpcError, StatusCode } from "../../status.ts";
+import type { DeadlineTimer } from "../deadline-timer.ts";
+import type { ServerEvent } from "../connection/connection-event.ts";
+import type { ConnectionLimits } from "../connection/limits.ts";
+import { ServerConnection } from "../connection/server-connection.ts";
+import { StreamMap } from "../connection/stream-map.ts";
+import { PROCESS_WINDOW_BUDGET } from "../connection/window-budget.ts";
 import {
   type ConnectionTimeouts,
   TimeoutMonitor,
   type WatchedConnection,
-} from "./connection-timeouts.js";
-import { ErrorCode } from "../frames/error-code.js";
-import type { NonGrpcRequest } from "./request-head.js";
-import { trailersOnly } from "./response-fields.js";
-import { HttpStream } from "./http-stream.js";
-import { LargeRequests } from "./large-requests.js";
-import type { CallHost } from "./server-call.js";
-import type { ReceiveBudget } from "./receive-budget.js";
-import { type MethodEntry, RequestRouteCache } from "./request-meanings.js";
-import { StreamCall } from "./stream-call.js";
-import type { StreamHandler } from "./stream-user.js";
-import { UnaryCall } from "./unary-call.js";
+} from "./connection-timeouts.ts";
+import { ErrorCode } from "../frames/error-code.ts";
+import type { NonGrpcRequest } from "./request-head.ts";
+import { trailersOnly } from "./response-fields.ts";
+import { HttpStream } from "./http-stream.ts";
+import { LargeRequests } from "./large-requests.ts";
+import type { CallHost } from "./server-call.ts";
+import type { ReceiveBudget } from "./receive-budget.ts";
+import { type MethodEntry, RequestRouteCache } from "./request-meanings.ts";
+import { StreamCall } from "./stream-call.ts";
+import type { StreamHandler } from "./stream-user.ts";
+import { UnaryCall } from "./unary-call.ts";
 
 /** The content of a keepalive PING has no meaning. */
 const KEEPALIVE_PING: Uint8Array = new Uint8Array(8);

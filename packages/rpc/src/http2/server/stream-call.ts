@@ -3,14 +3,14 @@
  * as fast as the client reads them, or arrive through an outbox. If too many requests are unread,
  * the stream's window stays closed.
  */
-import type { ServerCall } from "../../handler.js";
-import { Outbox } from "../../outbox.js";
-import { RpcError, StatusCode } from "../../status.js";
-import { toRpcError } from "../../to-rpc-error.js";
-import { type CallHost, type CallRequest, OpenServerCall } from "./server-call.js";
-import { RequestQueue } from "./request-queue.js";
-import { ResponsePump } from "./response-pump.js";
-import { incompleteRequestError, tooManyRequestMessagesError } from "./unary-call.js";
+import type { ServerCall } from "../../handler.ts";
+import { Outbox } from "../../outbox.ts";
+import { RpcError, StatusCode } from "../../status.ts";
+import { toRpcError } from "../../to-rpc-error.ts";
+import { type CallHost, type CallRequest, OpenServerCall } from "./server-call.ts";
+import { RequestQueue } from "./request-queue.ts";
+import { ResponsePump } from "./response-pump.ts";
+import { incompleteRequestError, tooManyRequestMessagesError } from "./unary-call.ts";
 
 /** Maximum bytes of unread requests before the client must wait. */
 const UNREAD_BYTES_MAX = 64 * 1024;

@@ -1,9 +1,9 @@
 /** The interface for code that serves a stream of a connection and receives the stream's events. */
 import type { Clock } from "@sagong/base";
-import type { PeerIdentity } from "../../handler.js";
-import type { PeerCertificateInfo } from "../../listener/peer-identity.js";
-import type { RpcError } from "../../status.js";
-import type { ServerConnection } from "../connection/server-connection.js";
+import type { PeerIdentity } from "../../handler.ts";
+import type { PeerCertificateInfo } from "../../listener/peer-identity.ts";
+import type { RpcError } from "../../status.ts";
+import type { ServerConnection } from "../connection/server-connection.ts";
 
 export interface StreamHandler {
   /**

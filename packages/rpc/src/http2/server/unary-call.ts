@@ -1,9 +1,9 @@
 /** A call with one request and one response. */
 import { type Consumer, Deferred, isPromise } from "@sagong/base";
-import type { ServerCall } from "../../handler.js";
-import { RpcError, StatusCode } from "../../status.js";
-import { onlyMessageOf } from "../grpc/message-reader.js";
-import { OpenServerCall } from "./server-call.js";
+import type { ServerCall } from "../../handler.ts";
+import { RpcError, StatusCode } from "../../status.ts";
+import { onlyMessageOf } from "../grpc/message-reader.ts";
+import { OpenServerCall } from "./server-call.ts";
 
 export class UnaryCall extends OpenServerCall implements Consumer<unknown> {
   #message: Uint8Array | undefined;

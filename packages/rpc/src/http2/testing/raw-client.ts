@@ -1,11 +1,11 @@
 /** The client's end of a `ServerConnection` in a test. */
 import { encodeUtf8 } from "@sagong/base";
-import type { ServerEvent } from "../connection/connection-event.js";
-import { type ConnectionLimits, DEFAULT_LIMITS } from "../connection/limits.js";
-import { ServerConnection } from "../connection/server-connection.js";
-import { CLIENT_PREFACE, type Setting } from "../frames/frame.js";
-import type { HeaderField } from "../hpack/header-field.js";
-import { fieldsOf, RawPeer } from "./raw-peer.js";
+import type { ServerEvent } from "../connection/connection-event.ts";
+import { type ConnectionLimits, DEFAULT_LIMITS } from "../connection/limits.ts";
+import { ServerConnection } from "../connection/server-connection.ts";
+import { CLIENT_PREFACE, type Setting } from "../frames/frame.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
+import { fieldsOf, RawPeer } from "./raw-peer.ts";
 
 export const GET: readonly HeaderField[] = fieldsOf({
   ":method": "GET",

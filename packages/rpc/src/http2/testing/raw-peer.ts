@@ -8,12 +8,12 @@ import {
   FRAME_BYTES_LIMIT,
   type Frame,
   type Setting,
-} from "../frames/frame.js";
-import { FrameParser } from "../frames/frame-parser.js";
-import { FrameWriter } from "../frames/frame-writer.js";
-import type { HeaderField } from "../hpack/header-field.js";
-import { HpackDecoder } from "../hpack/hpack-decoder.js";
-import { HpackEncoder } from "../hpack/hpack-encoder.js";
+} from "../frames/frame.ts";
+import { FrameParser } from "../frames/frame-parser.ts";
+import { FrameWriter } from "../frames/frame-writer.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
+import { HpackDecoder } from "../hpack/hpack-decoder.ts";
+import { HpackEncoder } from "../hpack/hpack-encoder.ts";
 
 /** Larger than any list in a test. */
 const LIST_BYTES_MAX = 1_000_000;

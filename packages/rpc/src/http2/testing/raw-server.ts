@@ -1,10 +1,10 @@
 /** The server's end of a `ClientConnection` in a test. */
-import { ClientConnection } from "../connection/client-connection.js";
-import type { ClientEvent } from "../connection/connection-event.js";
-import { type ConnectionLimits, DEFAULT_LIMITS } from "../connection/limits.js";
-import { CLIENT_PREFACE } from "../frames/frame.js";
-import type { HeaderField } from "../hpack/header-field.js";
-import { fieldsOf, RawPeer } from "./raw-peer.js";
+import { ClientConnection } from "../connection/client-connection.ts";
+import type { ClientEvent } from "../connection/connection-event.ts";
+import { type ConnectionLimits, DEFAULT_LIMITS } from "../connection/limits.ts";
+import { CLIENT_PREFACE } from "../frames/frame.ts";
+import type { HeaderField } from "../hpack/header-field.ts";
+import { fieldsOf, RawPeer } from "./raw-peer.ts";
 
 export const POST: readonly HeaderField[] = fieldsOf({
   ":method": "POST",

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { PodInfo } from "../pod-info.js";
-import { podInfo, podOf } from "../../testing/cluster-objects.js";
-import { isLowerCost, type Losses, evictionCostOf } from "./compare-victims.js";
+import type { PodInfo } from "../pod-info.ts";
+import { podInfo, podOf } from "../../testing/cluster-objects.ts";
+import { isLowerCost, type Losses, evictionCostOf } from "./compare-victims.ts";
 
 let made = 0;
 /**

@@ -2,7 +2,7 @@
  * Compares nodes by the cost of evicting their victims (kube-scheduler's pickOneNodeForPreemption).
  * Pure.
  */
-import { type PodInfo, priorityOf } from "../pod-info.js";
+import { type PodInfo, priorityOf } from "../pod-info.ts";
 
 /** Criteria in order of importance. Smaller values are better. */
 export type Losses = readonly number[];

@@ -1,7 +1,7 @@
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import { describe, expect, it } from "vitest";
-import { podInfo, podOf } from "../../testing/cluster-objects.js";
-import { DisruptionBudgets } from "./disruption-budgets.js";
+import { podInfo, podOf } from "../../testing/cluster-objects.ts";
+import { DisruptionBudgets } from "./disruption-budgets.ts";
 
 let made = 0;
 const budget = (

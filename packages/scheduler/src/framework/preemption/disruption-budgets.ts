@@ -13,8 +13,8 @@ import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import type { LabelMatcher, Labels } from "@sagong/api/selectors";
 import { isReady } from "@sagong/api/types";
 import { internText } from "@sagong/base";
-import type { PodInfo } from "../pod-info.js";
-import { selectorMatcher } from "../selector-matcher.js";
+import type { PodInfo } from "../pod-info.ts";
+import { selectorMatcher } from "../selector-matcher.ts";
 
 export interface BudgetSplit {
   /** Pods whose eviction exceeds a budget, given that all previous pods in the list are evicted. */

@@ -1,12 +1,12 @@
 import type { Pod, PodSpec } from "@sagong/api/gen/core-v1";
 import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { DEFAULT_PLUGINS } from "../../plugins/default-plugins.js";
-import { clusterOf, nodeInfoOf, nodeOf, podInfo, podOf } from "../../testing/cluster-objects.js";
-import { chooseNode } from "../choose-node.js";
-import type { ClusterCache } from "../cluster-cache.js";
-import type { CandidateNode } from "../plugin.js";
-import { numCandidatesToFind, type PreemptionPlan, preemptionText } from "./plan-preemption.js";
+import { DEFAULT_PLUGINS } from "../../plugins/default-plugins.ts";
+import { clusterOf, nodeInfoOf, nodeOf, podInfo, podOf } from "../../testing/cluster-objects.ts";
+import { chooseNode } from "../choose-node.ts";
+import type { ClusterCache } from "../cluster-cache.ts";
+import type { CandidateNode } from "../plugin.ts";
+import { numCandidatesToFind, type PreemptionPlan, preemptionText } from "./plan-preemption.ts";
 
 const ROOM = { cpu: "1", memory: "1Gi", pods: "10" };
 

@@ -3,15 +3,15 @@
  * victims (kube-scheduler's DefaultPreemption). Pure.
  */
 import { type Random, randomBelow } from "@sagong/base";
-import type { ClusterView } from "../cluster-view.js";
-import { nodesText } from "../fit-error.js";
-import type { PreparedFilter } from "../run-filters.js";
-import { isRefusal, type NodeVerdictCache } from "../equivalence-cache.js";
-import type { CandidateNode, PreemptionLimits, Refusal } from "../plugin.js";
-import { type PodInfo, priorityOf } from "../pod-info.js";
-import type { CountedReasons } from "../refusals.js";
-import { isLowerCost } from "./compare-victims.js";
-import { findVictims, type Victims } from "./victims.js";
+import type { ClusterView } from "../cluster-view.ts";
+import { nodesText } from "../fit-error.ts";
+import type { PreparedFilter } from "../run-filters.ts";
+import { isRefusal, type NodeVerdictCache } from "../equivalence-cache.ts";
+import type { CandidateNode, PreemptionLimits, Refusal } from "../plugin.ts";
+import { type PodInfo, priorityOf } from "../pod-info.ts";
+import type { CountedReasons } from "../refusals.ts";
+import { isLowerCost } from "./compare-victims.ts";
+import { findVictims, type Victims } from "./victims.ts";
 
 export type PreemptionPlan =
   | {

@@ -2,11 +2,11 @@
  * Finds the smallest set of pods that must leave a node so that another pod fits
  * (DefaultPreemption's SelectVictimsOnNode). Pure.
  */
-import { runFilters, type PreparedFilter } from "../run-filters.js";
-import type { CandidateNode, Refusal } from "../plugin.js";
-import { type PodInfo, priorityOf } from "../pod-info.js";
-import type { BudgetUsage, DisruptionBudgets } from "./disruption-budgets.js";
-import { type Losses, evictionCostOf, startedMs } from "./compare-victims.js";
+import { runFilters, type PreparedFilter } from "../run-filters.ts";
+import type { CandidateNode, Refusal } from "../plugin.ts";
+import { type PodInfo, priorityOf } from "../pod-info.ts";
+import type { BudgetUsage, DisruptionBudgets } from "./disruption-budgets.ts";
+import { type Losses, evictionCostOf, startedMs } from "./compare-victims.ts";
 
 export interface Victims {
   /** Victims, most important first. */

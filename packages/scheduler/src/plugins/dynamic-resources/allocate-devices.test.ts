@@ -7,9 +7,9 @@ import type {
   ResourceSlice,
 } from "@sagong/api/gen/resource-v1";
 import { beforeAll, describe, expect, it } from "vitest";
-import { nodeOf } from "../../testing/cluster-objects.js";
-import { allocateDevices, MAX_STEPS } from "./allocate-devices.js";
-import { indexPoolsByNode } from "./device-pools.js";
+import { nodeOf } from "../../testing/cluster-objects.ts";
+import { allocateDevices, MAX_STEPS } from "./allocate-devices.ts";
+import { indexPoolsByNode } from "./device-pools.ts";
 
 const DRIVER = "gpu.example.com";
 

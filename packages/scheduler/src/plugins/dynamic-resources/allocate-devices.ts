@@ -17,14 +17,14 @@ import type {
   DeviceTaintRule,
   ResourceClaim,
 } from "@sagong/api/gen/resource-v1";
-import { allocationOf, type ChosenDevice } from "./allocation-result.js";
-import type { OfferedDevice, PoolsOfNode } from "./device-pools.js";
+import { allocationOf, type ChosenDevice } from "./allocation-result.ts";
+import type { OfferedDevice, PoolsOfNode } from "./device-pools.ts";
 import {
   satisfiesRequest,
   ClaimError,
   type DeviceRequirement,
   requestAlternativesOf,
-} from "./device-request.js";
+} from "./device-request.ts";
 
 export interface DeviceInventory {
   readonly poolsOf: PoolsOfNode;

@@ -10,8 +10,8 @@ import type {
   DeviceAllocationConfiguration,
   ResourceClaim,
 } from "@sagong/api/gen/resource-v1";
-import type { OfferedDevice } from "./device-pools.js";
-import type { DeviceRequirement } from "./device-request.js";
+import type { OfferedDevice } from "./device-pools.ts";
+import type { DeviceRequirement } from "./device-request.ts";
 
 export interface ChosenDevice {
   /** Index of the claim among the pod's claims. */

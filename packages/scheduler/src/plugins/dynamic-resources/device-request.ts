@@ -12,7 +12,7 @@ import type {
 } from "@sagong/api/gen/resource-v1";
 import { taintsFromRules } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
-import type { OfferedDevice } from "./device-pools.js";
+import type { OfferedDevice } from "./device-pools.ts";
 
 /** A problem of the claim itself, which does not depend on the node. */
 export class ClaimError extends Error {}

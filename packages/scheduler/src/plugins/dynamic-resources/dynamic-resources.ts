@@ -7,23 +7,23 @@ import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import type { AllocationResult, ResourceClaim } from "@sagong/api/gen/resource-v1";
 import { matchesTerm } from "@sagong/api/selectors";
 import { canBeReserved, claimsOfPod, isClaimOwnedBy, isReservedFor } from "@sagong/api/types";
-import type { DeviceView } from "../../framework/cluster-view.js";
-import type { FilterPlugin, Refusal } from "../../framework/plugin.js";
+import type { DeviceView } from "../../framework/cluster-view.ts";
+import type { FilterPlugin, Refusal } from "../../framework/plugin.ts";
 import {
   allocateDevices,
   type Allocation,
   type DeviceInventory,
   MAX_STEPS,
-} from "./allocate-devices.js";
-import { indexPoolsByNode } from "./device-pools.js";
-import { ClaimError, requestAlternativesOf } from "./device-request.js";
+} from "./allocate-devices.ts";
+import { indexPoolsByNode } from "./device-pools.ts";
+import { ClaimError, requestAlternativesOf } from "./device-request.ts";
 import {
   classOfResource,
   type ExtendedClaim,
   extendedClaimName,
   extendedResourcesOf,
   planExtendedClaim,
-} from "./extended-resources.js";
+} from "./extended-resources.ts";
 
 const refusal = (reason: string): Refusal => ({ reasons: [reason], resolvable: false });
 const ELSEWHERE = refusal("resourceclaim not available on the node");

@@ -5,8 +5,8 @@
 import { allContainers, type Stored } from "@sagong/api";
 import type { ContainerExtendedResourceRequest, Node, Pod } from "@sagong/api/gen/core-v1";
 import type { ResourceClaim } from "@sagong/api/gen/resource-v1";
-import { amountsOf } from "../../framework/amounts.js";
-import type { DeviceView } from "../../framework/cluster-view.js";
+import { amountsOf } from "../../framework/amounts.ts";
+import type { DeviceView } from "../../framework/cluster-view.ts";
 
 /** Every class can be requested with this prefix and its name. */
 const CLASS_PREFIX = "deviceclass.resource.kubernetes.io/";

@@ -5,12 +5,12 @@
 import type { Node, Pod, TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import type { LabelMatcher } from "@sagong/api/selectors";
-import type { PodIdentity } from "../../framework/affinity-term.js";
-import type { ClusterView } from "../../framework/cluster-view.js";
-import type { PodClass } from "../../framework/pod-classes.js";
-import { selectorMatcher } from "../../framework/selector-matcher.js";
-import { requiredNodeAffinity } from "../node-affinity.js";
-import { hasBlockingTaint } from "../taint-toleration.js";
+import type { PodIdentity } from "../../framework/affinity-term.ts";
+import type { ClusterView } from "../../framework/cluster-view.ts";
+import type { PodClass } from "../../framework/pod-classes.ts";
+import { selectorMatcher } from "../../framework/selector-matcher.ts";
+import { requiredNodeAffinity } from "../node-affinity.ts";
+import { hasBlockingTaint } from "../taint-toleration.ts";
 
 export const HOSTNAME = "kubernetes.io/hostname";
 

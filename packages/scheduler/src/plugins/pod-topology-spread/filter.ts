@@ -2,18 +2,18 @@
  * Required spread constraints: no domain may have more than `maxSkew` pods above the domain with
  * the fewest.
  */
-import type { ClusterChange } from "../../framework/cluster-event.js";
-import type { ClusterView } from "../../framework/cluster-view.js";
-import type { CandidateNode, NodeFilter, PodChange, Refusal } from "../../framework/plugin.js";
-import type { PodInfo } from "../../framework/pod-info.js";
-import { LayeredCounts } from "../../framework/layered-counts.js";
+import type { ClusterChange } from "../../framework/cluster-event.ts";
+import type { ClusterView } from "../../framework/cluster-view.ts";
+import type { CandidateNode, NodeFilter, PodChange, Refusal } from "../../framework/plugin.ts";
+import type { PodInfo } from "../../framework/pod-info.ts";
+import { LayeredCounts } from "../../framework/layered-counts.ts";
 import {
   type Constraint,
   constraintsOf,
   countedClasses,
   countsAllNodes,
   hasAllDomains,
-} from "./constraints.js";
+} from "./constraints.ts";
 
 const SKEWED: Refusal = {
   reasons: ["node(s) didn't match pod topology spread constraints"],

@@ -1,7 +1,7 @@
 import { REPLICA_SETS } from "@sagong/api";
 import type { Node, Pod, PodSpec, TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import type { CandidateNode } from "../../framework/plugin.js";
+import type { CandidateNode } from "../../framework/plugin.ts";
 import {
   clusterOf,
   nodeInfoOf,
@@ -9,8 +9,8 @@ import {
   podOf,
   refusalBy,
   scoresBy,
-} from "../../testing/cluster-objects.js";
-import { podTopologySpread } from "./pod-topology-spread.js";
+} from "../../testing/cluster-objects.ts";
+import { podTopologySpread } from "./pod-topology-spread.ts";
 
 const SKEWED = "node(s) didn't match pod topology spread constraints";
 const NO_DOMAIN = `${SKEWED} (missing required label)`;

@@ -1,6 +1,6 @@
-import type { FilterPlugin, ScorePlugin } from "../../framework/plugin.js";
-import { mayAffectSkew, spreadFilter } from "./filter.js";
-import { spreadScorer } from "./score.js";
+import type { FilterPlugin, ScorePlugin } from "../../framework/plugin.ts";
+import { mayAffectSkew, spreadFilter } from "./filter.ts";
+import { spreadScorer } from "./score.ts";
 
 /**
  * Spreads similar pods over hosts, zones and other domains (kube-scheduler's PodTopologySpread).

@@ -1,8 +1,8 @@
 /** Preferred spread constraints: a node scores higher if its domains contain fewer similar pods. */
-import type { ClusterView } from "../../framework/cluster-view.js";
-import { type CandidateNode, MAX_SCORE, type NodeScorer } from "../../framework/plugin.js";
-import type { PodInfo } from "../../framework/pod-info.js";
-import { LayeredCounts } from "../../framework/layered-counts.js";
+import type { ClusterView } from "../../framework/cluster-view.ts";
+import { type CandidateNode, MAX_SCORE, type NodeScorer } from "../../framework/plugin.ts";
+import type { PodInfo } from "../../framework/pod-info.ts";
+import { LayeredCounts } from "../../framework/layered-counts.ts";
 import {
   type Constraint,
   constraintsOf,
@@ -11,7 +11,7 @@ import {
   hasAllDomains,
   hasOwnConstraints,
   HOSTNAME,
-} from "./constraints.js";
+} from "./constraints.ts";
 
 /** Raw score of a node that lacks a topology label. All other scores are 0 or more. */
 const IGNORED = -1;

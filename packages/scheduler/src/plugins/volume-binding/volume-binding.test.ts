@@ -2,9 +2,9 @@ import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/co
 import { asStored } from "@sagong/api/testing";
 import { LOCAL_PROVISIONER, NODES_WITHOUT_ROOM, SELECTED_NODE } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
-import { NO_STORAGE, type StorageView } from "../../framework/cluster-view.js";
-import { clusterOf, nodeInfoOf, nodeOf, podInfo, podOf } from "../../testing/cluster-objects.js";
-import { volumeBinding } from "./volume-binding.js";
+import { NO_STORAGE, type StorageView } from "../../framework/cluster-view.ts";
+import { clusterOf, nodeInfoOf, nodeOf, podInfo, podOf } from "../../testing/cluster-objects.ts";
+import { volumeBinding } from "./volume-binding.ts";
 
 const POD = podInfo(
   podOf("p", { spec: { volumes: [{ name: "v", persistentVolumeClaim: { claimName: "data" } }] } }),

@@ -18,8 +18,8 @@ import {
   volumeClaimNames,
   waitsForConsumer,
 } from "@sagong/api/types";
-import type { ClusterView, StorageView } from "../../framework/cluster-view.js";
-import type { FilterPlugin, Refusal } from "../../framework/plugin.js";
+import type { ClusterView, StorageView } from "../../framework/cluster-view.ts";
+import type { FilterPlugin, Refusal } from "../../framework/plugin.ts";
 
 const refusal = (reason: string): Refusal => ({ reasons: [reason], resolvable: false });
 

@@ -1,12 +1,12 @@
 /** Explains policies that cut off a pod whose settings name no service. That may be intended. Pure. */
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { type Answer, nameOf, problemAnswer } from "../../answer.js";
-import type { Facts } from "../../facts.js";
-import { LOOKUP_FAILURE } from "../../logs/error-tally.js";
-import { judgeSuspicion, lastErrors } from "../../logs/recent-errors.js";
-import { explainBlockedDns, policiesFor } from "../../services/blocked-connections.js";
-import { isFromCompose } from "./pod-targets.js";
+import { type Answer, nameOf, problemAnswer } from "../../answer.ts";
+import type { Facts } from "../../facts.ts";
+import { LOOKUP_FAILURE } from "../../logs/error-tally.ts";
+import { judgeSuspicion, lastErrors } from "../../logs/recent-errors.ts";
+import { explainBlockedDns, policiesFor } from "../../services/blocked-connections.ts";
+import { isFromCompose } from "./pod-targets.ts";
 
 const CONNECT_FAILURE = /dial \w+ .*timeout|connect(?:ion)? (?:timed out|ETIMEDOUT)/i;
 

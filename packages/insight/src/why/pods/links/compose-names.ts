@@ -2,8 +2,8 @@
 import { DEPLOYMENTS, PODS, STATEFUL_SETS } from "@sagong/api";
 import { HOST_GATEWAY, HOSTNAME, LINKS, NAMES, REPLICA_SUFFIX } from "@sagong/api/extensions";
 import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
-import type { Facts } from "../../facts.js";
-import { isActivePod } from "../../services/service-pods.js";
+import type { Facts } from "../../facts.ts";
+import { isActivePod } from "../../services/service-pods.ts";
 
 /** True if that is unknown. A stopped workload keeps its names. */
 export function mayBeComposeName(facts: Facts, { metadata }: Pod, host: string): boolean {

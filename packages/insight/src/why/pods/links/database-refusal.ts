@@ -1,8 +1,8 @@
 /** Blames a database for errors that its clients log, so that all clients give one incident. Pure. */
 import { SERVICES } from "@sagong/api";
-import { type Answer, nameOf, problemAnswer } from "../../answer.js";
-import { subjectOf } from "../../subjects.js";
-import type { PodTarget } from "./pod-targets.js";
+import { type Answer, nameOf, problemAnswer } from "../../answer.ts";
+import { subjectOf } from "../../subjects.ts";
+import type { PodTarget } from "./pod-targets.ts";
 
 /** The errors of MySQL, PostgreSQL and Redis at their connection limit, with their usual ports. */
 const FULL = [

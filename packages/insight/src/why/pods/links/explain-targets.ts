@@ -3,21 +3,21 @@ import { NAMESPACES, SERVICES, type Stored } from "@sagong/api";
 import { ALL_PORTS } from "@sagong/api/extensions";
 import type { Pod, Service, ServicePort } from "@sagong/api/gen/core-v1";
 import { similarNames } from "@sagong/base";
-import { type Answer, formatList, nameOf, problemAnswer } from "../../answer.js";
-import { findDeletion } from "../../broken-reference.js";
-import type { Facts } from "../../facts.js";
-import { LOOKUP_FAILURE } from "../../logs/error-tally.js";
-import { judgeSuspicion, lastErrors } from "../../logs/recent-errors.js";
-import { nameHints } from "../../name-hints.js";
-import { asDoubt } from "../../remarks.js";
-import { explainBlockedClient, explainBlockedDns } from "../../services/blocked-connections.js";
-import { explainNoEndpoints, type PodsExplainer } from "../../services/explain-endpoints.js";
-import { answersPartly } from "../../services/explain-wide-selector.js";
-import { matchedPods, portsText } from "../../services/service-pods.js";
-import { subjectOf } from "../../subjects.js";
-import { isFromCompose, type PodTarget, secretTargetsOf, targetsOf } from "./pod-targets.js";
-import { explainDatabaseRefusal } from "./database-refusal.js";
-import { explainClosedEgress } from "./closed-egress.js";
+import { type Answer, formatList, nameOf, problemAnswer } from "../../answer.ts";
+import { findDeletion } from "../../broken-reference.ts";
+import type { Facts } from "../../facts.ts";
+import { LOOKUP_FAILURE } from "../../logs/error-tally.ts";
+import { judgeSuspicion, lastErrors } from "../../logs/recent-errors.ts";
+import { nameHints } from "../../name-hints.ts";
+import { asDoubt } from "../../remarks.ts";
+import { explainBlockedClient, explainBlockedDns } from "../../services/blocked-connections.ts";
+import { explainNoEndpoints, type PodsExplainer } from "../../services/explain-endpoints.ts";
+import { answersPartly } from "../../services/explain-wide-selector.ts";
+import { matchedPods, portsText } from "../../services/service-pods.ts";
+import { subjectOf } from "../../subjects.ts";
+import { isFromCompose, type PodTarget, secretTargetsOf, targetsOf } from "./pod-targets.ts";
+import { explainDatabaseRefusal } from "./database-refusal.ts";
+import { explainClosedEgress } from "./closed-egress.ts";
 
 /** The failure of a pod, for which a service may be the reason. */
 export interface PodFailure {

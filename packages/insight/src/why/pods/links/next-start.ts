@@ -8,17 +8,17 @@ import {
   type Stored,
 } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { ObjectReference } from "../../../references/object-reference.js";
-import { referencesOf } from "../../../references/references-of.js";
-import { type Answer, nameOf, problemAnswer } from "../../answer.js";
-import type { Facts } from "../../facts.js";
-import { podTemplate } from "../pod-template.js";
-import { explainClaim } from "../../storage/explain-claim.js";
+import type { ObjectReference } from "../../../references/object-reference.ts";
+import { referencesOf } from "../../../references/references-of.ts";
+import { type Answer, nameOf, problemAnswer } from "../../answer.ts";
+import type { Facts } from "../../facts.ts";
+import { podTemplate } from "../pod-template.ts";
+import { explainClaim } from "../../storage/explain-claim.ts";
 import {
   explainAbsence,
   explainBrokenReferences,
   isDataReference,
-} from "../../broken-reference.js";
+} from "../../broken-reference.ts";
 
 const VERB = "is running, but could not start again: it needs";
 

@@ -11,10 +11,10 @@ import { decodeBase64 } from "@sagong/api/codec";
 import { LINKS, NAMES } from "@sagong/api/extensions";
 import type { Container, EnvVar, Pod, Service } from "@sagong/api/gen/core-v1";
 import { decodeUtf8 } from "@sagong/base";
-import { type ServiceAddress, serviceAddressesOf } from "../../../references/service-addresses.js";
-import type { Facts } from "../../facts.js";
-import { isComposeService } from "../pod-template.js";
-import { mayBeComposeName } from "./compose-names.js";
+import { type ServiceAddress, serviceAddressesOf } from "../../../references/service-addresses.ts";
+import type { Facts } from "../../facts.ts";
+import { isComposeService } from "../pod-template.ts";
+import { mayBeComposeName } from "./compose-names.ts";
 
 export interface PodTarget extends ServiceAddress {
   readonly namespace: string;

@@ -1,10 +1,10 @@
 /** Finds services that have got another address since a container read its variables. Pure. */
 import { SERVICES, type Stored } from "@sagong/api";
 import type { Container, Pod, Service } from "@sagong/api/gen/core-v1";
-import { type Answer, healthyAnswer, nameOf, problemAnswer } from "../../answer.js";
-import type { Facts } from "../../facts.js";
-import { agoText } from "../../moment-text.js";
-import { restartCommandHelp, startTimeOf } from "./stale-variables.js";
+import { type Answer, healthyAnswer, nameOf, problemAnswer } from "../../answer.ts";
+import type { Facts } from "../../facts.ts";
+import { agoText } from "../../moment-text.ts";
+import { restartCommandHelp, startTimeOf } from "./stale-variables.ts";
 
 /** A remark costs the history of a service, so only the youngest services get one. */
 const MAX_REMARKS = 10;

@@ -3,13 +3,13 @@ import { type KubeObject, type ObjectKey, PODS, type Resource, type Stored } fro
 import { equalTrees } from "@sagong/api/codec";
 import { RESTART_ON_CHANGE } from "@sagong/api/extensions";
 import type { ConfigMap, Container, Pod } from "@sagong/api/gen/core-v1";
-import type { ObjectReference } from "../../../references/object-reference.js";
-import { type Answer, nameOf, problemAnswer, withNamespace } from "../../answer.js";
-import type { Facts } from "../../facts.js";
-import { type PastChange, PLANNED } from "../../questions.js";
-import { agoText } from "../../moment-text.js";
-import { dataReferencesOf } from "../missing-references.js";
-import { podTemplate, restartsOnChange } from "../pod-template.js";
+import type { ObjectReference } from "../../../references/object-reference.ts";
+import { type Answer, nameOf, problemAnswer, withNamespace } from "../../answer.ts";
+import type { Facts } from "../../facts.ts";
+import { type PastChange, PLANNED } from "../../questions.ts";
+import { agoText } from "../../moment-text.ts";
+import { dataReferencesOf } from "../missing-references.ts";
+import { podTemplate, restartsOnChange } from "../pod-template.ts";
 
 /** A container's start time is rounded down to seconds. */
 const SECOND_MS = 1_000;

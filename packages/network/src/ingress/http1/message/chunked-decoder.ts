@@ -1,7 +1,7 @@
 /** Incremental parser for a chunked body (RFC 9112 §7.1). */
-import { RESPONSE_ROLES } from "./field-roles.js";
-import { scanFields } from "./field-lines.js";
-import { MessageError } from "./message-error.js";
+import { RESPONSE_ROLES } from "./field-roles.ts";
+import { scanFields } from "./field-lines.ts";
+import { MessageError } from "./message-error.ts";
 
 const TOKEN = /[\w!#$%&'*+.^`|~-]+/.source;
 const QUOTED = /"(?:[\t !#-[\]-~\x80-\xff]|\\[\t -~\x80-\xff])*"/.source;

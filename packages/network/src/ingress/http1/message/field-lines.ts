@@ -6,8 +6,8 @@
  * FL1 Lines that have passed `scanFields` are valid: no control characters, no folded lines, and no
  *     whitespace before a colon (RFC 9112 §5). Nothing in them can start another field or message.
  */
-import type { FieldRole, FieldRoles } from "./field-roles.js";
-import { MessageError } from "./message-error.js";
+import type { FieldRole, FieldRoles } from "./field-roles.ts";
+import { MessageError } from "./message-error.ts";
 
 /** Values of the fields that a proxy must understand, and the lines that it can forward. */
 export interface ScannedFields {

@@ -1,6 +1,6 @@
 /** Strict parser for the head of an HTTP/1.1 request (RFC 9112). */
-import type { FieldScanner, ScannedFields } from "./field-lines.js";
-import { MessageError } from "./message-error.js";
+import type { FieldScanner, ScannedFields } from "./field-lines.ts";
+import { MessageError } from "./message-error.ts";
 
 export interface Http1RequestHead {
   readonly method: string;

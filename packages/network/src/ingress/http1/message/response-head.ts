@@ -1,7 +1,7 @@
 /** Strict parser for the head of an HTTP/1.1 response from an endpoint (RFC 9112). */
-import type { FieldScanner, ScannedFields } from "./field-lines.js";
-import { MessageError } from "./message-error.js";
-import { isKeepAlive } from "./request-head.js";
+import type { FieldScanner, ScannedFields } from "./field-lines.ts";
+import { MessageError } from "./message-error.ts";
+import { isKeepAlive } from "./request-head.ts";
 
 /** Length of a body, or what marks its end. */
 export type BodyEnd = number | "last chunk" | "end of connection";

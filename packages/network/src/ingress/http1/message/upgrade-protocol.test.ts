@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { chooseUpgrade } from "./upgrade-protocol.js";
+import { chooseUpgrade } from "./upgrade-protocol.ts";
 
 it.each<readonly [string, string | undefined]>([
   ["WebSocket", "websocket"],

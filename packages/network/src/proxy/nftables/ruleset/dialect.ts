@@ -1,6 +1,6 @@
 /** The nftables keywords for each address family, and functions that format values for rules. */
 import { type IpFamily, isLoopback } from "@sagong/api/meta";
-import type { Endpoint, Protocol } from "../../service-rule.js";
+import type { Endpoint, Protocol } from "../../service-rule.ts";
 
 export interface IpFamilySyntax {
   /** The table family, which is also the name of the packet header that holds the addresses. */

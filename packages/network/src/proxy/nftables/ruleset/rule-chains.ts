@@ -1,7 +1,7 @@
 /** Chains that belong to one rule, and name its endpoints. */
-import type { Endpoint, ServiceRule } from "../../service-rule.js";
-import { formatAddress, DIALECTS, formatPort, formatProtocol } from "./dialect.js";
-import type { Chain } from "./script.js";
+import type { Endpoint, ServiceRule } from "../../service-rule.ts";
+import { formatAddress, DIALECTS, formatPort, formatProtocol } from "./dialect.ts";
+import type { Chain } from "./script.ts";
 
 /** Kind of connection: to a cluster IP, from outside, or from this node. */
 export type Role = "inner" | "outer" | "near";

@@ -14,7 +14,7 @@
  *   own-X, local-X-Y            checks the source address before X or Y
  */
 import { isLoopback } from "@sagong/api/meta";
-import type { Endpoint, ServiceRule } from "../../service-rule.js";
+import type { Endpoint, ServiceRule } from "../../service-rule.ts";
 import {
   formatAddress,
   areLoopback,
@@ -23,11 +23,11 @@ import {
   formatEndpoint,
   formatPort,
   formatProtocol,
-} from "./dialect.js";
-import type { Chain } from "./script.js";
-import { endpointListChain, type Role, sessionAffinityChains } from "./rule-chains.js";
-import { NEAR_INDEX, type TableOptions } from "./table.js";
-import { widestRanges } from "./widest-ranges.js";
+} from "./dialect.ts";
+import type { Chain } from "./script.ts";
+import { endpointListChain, type Role, sessionAffinityChains } from "./rule-chains.ts";
+import { NEAR_INDEX, type TableOptions } from "./table.ts";
+import { widestRanges } from "./widest-ranges.ts";
 
 /** Entries of one set or map: key → value. Sets have empty values. */
 export type Elements = ReadonlyMap<string, string>;

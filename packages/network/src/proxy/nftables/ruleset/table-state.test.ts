@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { changeSettingRules, exampleRule, removalOf } from "../../testing/rule-examples.js";
-import type { Endpoint, ServiceRule } from "../../service-rule.js";
-import { TableState } from "./table-state.js";
+import { changeSettingRules, exampleRule, removalOf } from "../../testing/rule-examples.ts";
+import type { Endpoint, ServiceRule } from "../../service-rule.ts";
+import { TableState } from "./table-state.ts";
 
 const OPTIONS = { name: "t", family: "IPv4", clusterRanges: [], masqueradeAll: false } as const;
 const endpoints = (...last: readonly number[]): readonly Endpoint[] =>

@@ -8,12 +8,12 @@
  * T3 The state changes when the script is built. If the script fails, start with a new state.
  */
 import type { IpFamily } from "@sagong/api/meta";
-import type { NodeNetwork } from "../../service-proxy.js";
-import { type Endpoint, endpointKey, type ServiceRule } from "../../service-rule.js";
-import { formatAddress, DIALECTS } from "./dialect.js";
-import { type Chain, Script } from "./script.js";
-import { type Frontend, type FrontendOptions, frontendsOf } from "./service-fronts.js";
-import { widestRanges } from "./widest-ranges.js";
+import type { NodeNetwork } from "../../service-proxy.ts";
+import { type Endpoint, endpointKey, type ServiceRule } from "../../service-rule.ts";
+import { formatAddress, DIALECTS } from "./dialect.ts";
+import { type Chain, Script } from "./script.ts";
+import { type Frontend, type FrontendOptions, frontendsOf } from "./service-fronts.ts";
+import { widestRanges } from "./widest-ranges.ts";
 
 export interface TableStateOptions extends FrontendOptions {
   readonly name: string;

@@ -9,8 +9,8 @@
  * 20.
  */
 import type { IpFamily } from "@sagong/api/meta";
-import { DIALECTS } from "./dialect.js";
-import { widestRanges } from "./widest-ranges.js";
+import { DIALECTS } from "./dialect.ts";
+import { widestRanges } from "./widest-ranges.ts";
 
 export interface TableOptions {
   readonly name: string;

@@ -1,8 +1,8 @@
 /** Runs the userspace proxy as a process in a test's network namespace. */
 import { fileURLToPath } from "node:url";
 import type { NetworkNamespace } from "@sagong/base/testing";
-import { proxyProcess } from "../../testing/proxy-process.js";
-import type { RemoteProxy } from "../../testing/remote-proxy.js";
+import { proxyProcess } from "../../testing/proxy-process.ts";
+import type { RemoteProxy } from "../../testing/remote-proxy.ts";
 
 /** Path of this folder under `src`, even when the compiled module runs. */
 const SOURCE_FOLDER = new URL("../../../../src/proxy/userspace/testing/", import.meta.url);

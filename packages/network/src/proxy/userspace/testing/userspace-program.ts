@@ -1,9 +1,9 @@
 /** Runs the userspace proxy in a test's network namespace. The test sends the rules. */
 import { seededRandom, silentLogger } from "@sagong/base";
 import { randomSeed, realClock } from "@sagong/base/real";
-import { needsLocalhostListener } from "../../nftables/localhost-ports.js";
-import { serveProxy } from "../../testing/remote-proxy.js";
-import { UserspaceProxy, type UserspaceProxyOptions } from "../userspace-proxy.js";
+import { needsLocalhostListener } from "../../nftables/localhost-ports.ts";
+import { serveProxy } from "../../testing/remote-proxy.ts";
+import { UserspaceProxy, type UserspaceProxyOptions } from "../userspace-proxy.ts";
 
 const tableName = "sagong-test";
 const options: UserspaceProxyOptions =

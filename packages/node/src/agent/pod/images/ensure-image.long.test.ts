@@ -13,19 +13,19 @@ import type { Container, Secret } from "@sagong/api/gen/core-v1";
 import { seededRandom } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { buildImage } from "../../../images/archive/build-image.js";
-import { ImageStore } from "../../../images/store/image-store.js";
+import { buildImage } from "../../../images/archive/build-image.ts";
+import { ImageStore } from "../../../images/store/image-store.ts";
 import {
   type AuthenticatedRegistry,
   startAuthenticatedRegistry,
-} from "../../runtime/cri/testing/guarded-registry.js";
-import type { RuntimeImage } from "../../runtime/image-service.js";
-import { OciImages } from "../../runtime/oci/images/oci-images.js";
-import { ensureImage } from "./ensure-image.js";
-import { ImageAccess } from "./image-access.js";
-import { MissingImageError } from "./image-error.js";
-import { ImagePuller } from "./image-puller.js";
-import type { ImageVerification } from "./verification-policy.js";
+} from "../../runtime/cri/testing/guarded-registry.ts";
+import type { RuntimeImage } from "../../runtime/image-service.ts";
+import { OciImages } from "../../runtime/oci/images/oci-images.ts";
+import { ensureImage } from "./ensure-image.ts";
+import { ImageAccess } from "./image-access.ts";
+import { MissingImageError } from "./image-error.ts";
+import { ImagePuller } from "./image-puller.ts";
+import type { ImageVerification } from "./verification-policy.ts";
 
 const PASSWORD = "a-password-of-anns";
 const clock = realClock();

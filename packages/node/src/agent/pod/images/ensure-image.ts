@@ -3,19 +3,19 @@
  * policy, and reports the same events as the kubelet (pkg/kubelet/images/image_manager.go).
  */
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import type { ImageService, RuntimeImage } from "../../runtime/image-service.js";
-import { RuntimeError } from "../../runtime/runtime.js";
-import type { PodEventSink } from "../pod-event.js";
-import type { PodSources } from "../node-context.js";
-import { MissingImageError } from "./image-error.js";
-import type { ImagePuller } from "./image-puller.js";
+import type { ImageService, RuntimeImage } from "../../runtime/image-service.ts";
+import { RuntimeError } from "../../runtime/runtime.ts";
+import type { PodEventSink } from "../pod-event.ts";
+import type { PodSources } from "../node-context.ts";
+import { MissingImageError } from "./image-error.ts";
+import type { ImagePuller } from "./image-puller.ts";
 import {
   type PullCredentials,
   pullCredentials,
   type SecretCredentials,
-} from "./image-pull-secrets.js";
-import { pullDecision, pullPolicy } from "./pull-policy.js";
-import { isOnlySent, sentImageRefusal, sentNameOf } from "./sent-image-rules.js";
+} from "./image-pull-secrets.ts";
+import { pullDecision, pullPolicy } from "./pull-policy.ts";
+import { isOnlySent, sentImageRefusal, sentNameOf } from "./sent-image-rules.ts";
 
 export interface EnsureImageDependencies {
   readonly images: ImageService;

@@ -10,18 +10,18 @@ import {
   parseImageReference,
   referenceText,
   storedName,
-} from "../../../images/format/image-reference.js";
-import { ImageError } from "../../../images/image-error.js";
+} from "../../../images/format/image-reference.ts";
+import { ImageError } from "../../../images/image-error.ts";
 import type {
   ImageService,
   RegistryCredentials,
   RuntimeImage,
-} from "../../runtime/image-service.js";
-import { RuntimeError } from "../../runtime/runtime.js";
-import type { SecretCredentials } from "./image-pull-secrets.js";
-import { emptyRecord, isAcceptedSecret, type PullRight, withGrant } from "./pull-record.js";
-import { PullRecords } from "./pull-records.js";
-import { type ImageVerification, mustVerify, VERIFICATION_DEFAULT } from "./verification-policy.js";
+} from "../../runtime/image-service.ts";
+import { RuntimeError } from "../../runtime/runtime.ts";
+import type { SecretCredentials } from "./image-pull-secrets.ts";
+import { emptyRecord, isAcceptedSecret, type PullRight, withGrant } from "./pull-record.ts";
+import { PullRecords } from "./pull-records.ts";
+import { type ImageVerification, mustVerify, VERIFICATION_DEFAULT } from "./verification-policy.ts";
 
 /** The folder that holds an image service's pull records. */
 export type PullsPlace = Pick<ImageService, "pullsDir">;

@@ -1,4 +1,4 @@
-import { RuntimeError } from "../../runtime/runtime.js";
+import { RuntimeError } from "../../runtime/runtime.ts";
 
 /**
  * The image of a container is not available (yet). A separate event has already given the details,

@@ -4,18 +4,18 @@
  */
 import type { Pod, Secret } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
-import { parseImageReference } from "../../../images/format/image-reference.js";
-import { ImageError } from "../../../images/image-error.js";
+import { parseImageReference } from "../../../images/format/image-reference.ts";
+import { ImageError } from "../../../images/image-error.ts";
 import {
   allCredentials,
   type AuthEntry,
   type DockerConfig,
   parseDockerConfig,
-} from "../../../images/registry-client/credentials.js";
-import type { RegistryCredentials } from "../../runtime/image-service.js";
-import { RuntimeError } from "../../runtime/runtime.js";
-import type { PodSources } from "../node-context.js";
-import type { SecretReference } from "./pull-record.js";
+} from "../../../images/registry-client/credentials.ts";
+import type { RegistryCredentials } from "../../runtime/image-service.ts";
+import { RuntimeError } from "../../runtime/runtime.ts";
+import type { PodSources } from "../node-context.ts";
+import type { SecretReference } from "./pull-record.ts";
 
 /** Credentials and the secret that contains them. */
 export interface SecretCredentials extends RegistryCredentials {

@@ -1,8 +1,8 @@
 /** All image pulls of a node. Containers that need the same image share one pull. */
 import type { Clock } from "@sagong/base";
-import type { ImageService, PulledImage, RuntimeImage } from "../../runtime/image-service.js";
-import type { ImageAccess } from "./image-access.js";
-import type { SecretCredentials } from "./image-pull-secrets.js";
+import type { ImageService, PulledImage, RuntimeImage } from "../../runtime/image-service.ts";
+import type { ImageAccess } from "./image-access.ts";
+import type { SecretCredentials } from "./image-pull-secrets.ts";
 
 export interface PullOutcome {
   readonly image: RuntimeImage;

@@ -1,6 +1,6 @@
 import { createLogger, silentLogger } from "@sagong/base";
 import { expect, it } from "vitest";
-import { machineCredentials } from "./machine-credentials.js";
+import { machineCredentials } from "./machine-credentials.ts";
 
 const config = { auths: { "x.io": { username: "ann", password: "secret" } } };
 

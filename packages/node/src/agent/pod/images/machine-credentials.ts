@@ -3,9 +3,9 @@
  * node may use them, as in the kubelet.
  */
 import { errorText, type Logger } from "@sagong/base";
-import { parseImageReference } from "../../../images/format/image-reference.js";
-import { allCredentials, type DockerConfig } from "../../../images/registry-client/credentials.js";
-import type { RegistryCredentials } from "../../runtime/image-service.js";
+import { parseImageReference } from "../../../images/format/image-reference.ts";
+import { allCredentials, type DockerConfig } from "../../../images/registry-client/credentials.ts";
+import type { RegistryCredentials } from "../../runtime/image-service.ts";
 
 /** Credentials with an empty user name, which mean an anonymous pull. */
 const ANONYMOUS: RegistryCredentials = { username: "", password: "" };

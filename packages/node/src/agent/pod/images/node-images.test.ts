@@ -1,8 +1,8 @@
 import { tmpdir } from "node:os";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
-import type { RuntimeImage } from "../../runtime/image-service.js";
-import { NodeImages, type NodeImagesDependencies } from "./node-images.js";
+import type { RuntimeImage } from "../../runtime/image-service.ts";
+import { NodeImages, type NodeImagesDependencies } from "./node-images.ts";
 
 const MINUTE_MS = 60_000;
 const sent = (name: string): string => `sagong.alt/shop/${name}@sha256:${"a".repeat(64)}`;

@@ -2,11 +2,11 @@
 import type { ContainerImage } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
 import { diskSpace } from "@sagong/base/real";
-import type { CollectedImages, RuntimeImage } from "../../runtime/image-service.js";
-import type { ContainerRuntime } from "../../runtime/runtime.js";
-import type { ImageAccess } from "./image-access.js";
-import { isIdleSentImage, planImageGc, type TrackedImage } from "./plan-image-gc.js";
-import { mustKeepSentImage } from "./sent-image-rules.js";
+import type { CollectedImages, RuntimeImage } from "../../runtime/image-service.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
+import type { ImageAccess } from "./image-access.ts";
+import { isIdleSentImage, planImageGc, type TrackedImage } from "./plan-image-gc.ts";
+import { mustKeepSentImage } from "./sent-image-rules.ts";
 
 export interface NodeImagesDependencies {
   readonly clock: Clock;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { planImageGc, type TrackedImage } from "./plan-image-gc.js";
+import { planImageGc, type TrackedImage } from "./plan-image-gc.ts";
 
 const NOW = 1_000_000;
 const seenImage = (id: string, more: Partial<TrackedImage> = {}): TrackedImage => ({

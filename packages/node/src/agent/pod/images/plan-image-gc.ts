@@ -3,8 +3,8 @@
  * (pkg/kubelet/images/image_gc_manager.go). Pure.
  */
 import type { DiskReserve } from "@sagong/base";
-import type { RuntimeImage } from "../../runtime/image-service.js";
-import { isOnlySent } from "./sent-image-rules.js";
+import type { RuntimeImage } from "../../runtime/image-service.ts";
+import { isOnlySent } from "./sent-image-rules.ts";
 
 export interface TrackedImage {
   readonly image: RuntimeImage;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { pullDecision, pullPolicy } from "./pull-policy.js";
+import { pullDecision, pullPolicy } from "./pull-policy.ts";
 
 it.each([
   ["IfNotPresent", true, "use"],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { emptyRecord, isAcceptedSecret, type AcceptedSecret, withGrant } from "./pull-record.js";
+import { emptyRecord, isAcceptedSecret, type AcceptedSecret, withGrant } from "./pull-record.ts";
 
 const secret = (more: Partial<AcceptedSecret> = {}): AcceptedSecret => ({
   namespace: "a",

@@ -21,8 +21,8 @@ import {
 import { basename, dirname, join } from "node:path";
 import { hasCode } from "@sagong/base";
 import { identifyProcess, isSameProcess, type ProcessIdentity } from "@sagong/base/real";
-import { ifExistsSync } from "../../../if-exists.js";
-import { emptyRecord, type PullRecord } from "./pull-record.js";
+import { ifExistsSync } from "../../../if-exists.ts";
+import { emptyRecord, type PullRecord } from "./pull-record.ts";
 
 interface RunningPull {
   /** Full image name. */

@@ -11,7 +11,7 @@ import {
   mustKeepSentImage,
   sentImageRefusal,
   sentNameOf,
-} from "./sent-image-rules.js";
+} from "./sent-image-rules.ts";
 
 const [NEW, OLD] = [`sha256:${"a".repeat(64)}`, `sha256:${"b".repeat(64)}`];
 const sent = (digest: string): string => `sagong.alt/shop/web@${digest}`;

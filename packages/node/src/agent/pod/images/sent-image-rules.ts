@@ -2,9 +2,9 @@
 import { MESSAGE_PARTS } from "@sagong/api";
 import { isSentImage, parseSentImage, SENT_IMAGES_HOST } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { parseImageReference, storedName } from "../../../images/format/image-reference.js";
-import { ImageError } from "../../../images/image-error.js";
-import type { RuntimeImage } from "../../runtime/image-service.js";
+import { parseImageReference, storedName } from "../../../images/format/image-reference.ts";
+import { ImageError } from "../../../images/image-error.ts";
+import type { RuntimeImage } from "../../runtime/image-service.ts";
 
 /** The name in the store, if the reference is that of a sent image in any spelling. */
 export function sentNameOf(reference: string): string | undefined {

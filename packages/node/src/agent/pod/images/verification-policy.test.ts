@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { checkVerification, type ImageVerification, mustVerify } from "./verification-policy.js";
+import { checkVerification, type ImageVerification, mustVerify } from "./verification-policy.ts";
 
 const allowlistVerification = (...allowlist: string[]): ImageVerification => ({
   policy: "NeverVerifyAllowlistedImages",

@@ -3,7 +3,7 @@
  * `imagePullCredentialsVerificationPolicy` (pkg/kubelet/images/pullmanager/image_pull_policies.go).
  * Pure.
  */
-import { parseImageReference, referenceText } from "../../../images/format/image-reference.js";
+import { parseImageReference, referenceText } from "../../../images/format/image-reference.ts";
 
 export const VERIFICATION_POLICIES = [
   "NeverVerify",

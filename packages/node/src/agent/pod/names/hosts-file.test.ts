@@ -1,6 +1,6 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { hostsFile } from "./hosts-file.js";
+import { hostsFile } from "./hosts-file.ts";
 
 const place = {
   hostname: "web-0",

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { machineDns } from "./machine-dns.js";
+import { machineDns } from "./machine-dns.ts";
 
 const STUB = "nameserver 127.0.0.53\noptions edns0 trust-ad\nsearch .\n";
 const UPSTREAM = "nameserver 192.0.2.1\nsearch office.example\n";

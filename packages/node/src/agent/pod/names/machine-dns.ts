@@ -1,7 +1,7 @@
 /** Reads the machine's DNS settings in a form that pods can use. */
 import { existsSync, readFileSync } from "node:fs";
-import type { DnsConfig } from "../../runtime/model/pod-sandbox.js";
-import { parseResolvConf } from "../../runtime/sandboxes/resolv-conf.js";
+import type { DnsConfig } from "../../runtime/model/pod-sandbox.ts";
+import { parseResolvConf } from "../../runtime/sandboxes/resolv-conf.ts";
 
 const RESOLV_CONF = "/etc/resolv.conf";
 /** Addresses of systemd-resolved. In a pod with its own network, nothing listens there. */

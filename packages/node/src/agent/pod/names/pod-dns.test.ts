@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type ClusterDnsSettings, type PodDns, podDns } from "./pod-dns.js";
+import { type ClusterDnsSettings, type PodDns, podDns } from "./pod-dns.ts";
 
 const machine = { servers: ["192.0.2.53"], searches: ["office.example"], options: ["timeout:1"] };
 const cluster = { servers: ["10.96.0.10"], domain: "cluster.local" };

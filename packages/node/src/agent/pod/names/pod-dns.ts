@@ -4,7 +4,7 @@
  */
 import { NAMES, PEERS_SUBDOMAIN } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { DnsConfig } from "../../runtime/model/pod-sandbox.js";
+import type { DnsConfig } from "../../runtime/model/pod-sandbox.ts";
 
 export interface ClusterDnsSettings {
   /** DNS servers of the cluster. If empty, pods use those of the machine. */

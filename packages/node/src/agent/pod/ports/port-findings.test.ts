@@ -1,6 +1,6 @@
 import { parsePortHolder } from "@sagong/insight/why";
 import { describe, expect, it } from "vitest";
-import { parseAddressInUse, checkPort, portInUseMessage } from "./port-findings.js";
+import { parseAddressInUse, checkPort, portInUseMessage } from "./port-findings.ts";
 
 describe("parseAddressInUse()", () => {
   it.each<[string, string, number | undefined]>([

@@ -5,8 +5,8 @@
  */
 import { MESSAGE_PARTS } from "@sagong/api";
 import { hostAndPort } from "@sagong/base";
-import type { PortOwner } from "../../runtime/model/port-holders.js";
-import type { WatchedPort } from "./watched-ports.js";
+import type { PortOwner } from "../../runtime/model/port-holders.ts";
+import type { WatchedPort } from "./watched-ports.ts";
 
 export interface PodAddress {
   readonly uid: string;

@@ -4,8 +4,8 @@ import { asStored } from "@sagong/api/testing";
 import { createLogger, VirtualClock } from "@sagong/base";
 import { advanceClock } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
-import type { ContainerRuntime } from "../../runtime/runtime.js";
-import { PortWatch } from "./port-watch.js";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
+import { PortWatch } from "./port-watch.ts";
 
 const MINUTE_MS = 60_000;
 

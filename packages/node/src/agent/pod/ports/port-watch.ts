@@ -9,16 +9,16 @@
 import type { Stored } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
-import type { PortOwner } from "../../runtime/model/port-holders.js";
-import type { ContainerRuntime } from "../../runtime/runtime.js";
+import type { PortOwner } from "../../runtime/model/port-holders.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
 import {
   checkPort,
   holderText,
   type PortProblem,
   type PortInUse,
   portInUseMessage,
-} from "./port-findings.js";
-import { type WatchedPort, watchedPorts } from "./watched-ports.js";
+} from "./port-findings.ts";
+import { type WatchedPort, watchedPorts } from "./watched-ports.ts";
 
 /** A pod with at least one running container. */
 export interface ServingPod {

@@ -1,6 +1,6 @@
 import type { Container, Pod, Service } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { watchedPorts } from "./watched-ports.js";
+import { watchedPorts } from "./watched-ports.ts";
 
 const pod = (containers: readonly Container[], spec: object = {}): Pod => ({
   metadata: { namespace: "ns", name: "p", labels: { app: "a" } },

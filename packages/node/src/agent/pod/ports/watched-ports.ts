@@ -1,8 +1,8 @@
 /** Lists the ports on which a pod itself must answer, because clients may connect to them. Pure. */
 import type { Container, Pod, Service } from "@sagong/api/gen/core-v1";
 import { portsOf } from "@sagong/api/types";
-import { isSidecar } from "../pod-observation.js";
-import { findPort } from "../port-number.js";
+import { isSidecar } from "../pod-observation.ts";
+import { findPort } from "../port-number.ts";
 
 export interface WatchedPort {
   readonly port: number;

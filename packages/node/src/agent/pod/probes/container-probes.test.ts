@@ -7,9 +7,9 @@ import { realClock } from "@sagong/base/real";
 import { advanceClock } from "@sagong/insight/fork";
 import { createHealthService, createServer } from "@sagong/rpc";
 import { describe, expect, it, vi } from "vitest";
-import type { ExecResult } from "../../runtime/model/container-streams.js";
-import type { ContainerRuntime } from "../../runtime/runtime.js";
-import { type ProbeDependencies, ContainerProbes } from "./container-probes.js";
+import type { ExecResult } from "../../runtime/model/container-streams.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
+import { type ProbeDependencies, ContainerProbes } from "./container-probes.ts";
 
 /** A fake container whose commands can be made to fail. Records when each command ran. */
 class FakeCommandRunner {

@@ -13,16 +13,16 @@
  */
 import type { Probe } from "@sagong/api/gen/core-v1";
 import type { Clock, Timer } from "@sagong/base";
-import type { ContainerRuntime } from "../../runtime/runtime.js";
-import type { ProbeResults } from "../pod-observation.js";
-import type { ProbeKind } from "./probe-metrics.js";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
+import type { ProbeResults } from "../pod-observation.ts";
+import type { ProbeKind } from "./probe-metrics.ts";
 import {
   type Outcome,
   type ProbeAddress,
   probeTargetOf,
   type ProbeTarget,
   runProbe,
-} from "./run-probe.js";
+} from "./run-probe.ts";
 
 export interface ContainerProbesTarget extends ProbeTarget {
   /** Results of a previous agent for the same container. They are used until the probes have new results. */

@@ -10,10 +10,10 @@ import {
   parseHealthCheck,
 } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import type { ImageHealthCheck, RuntimeImage } from "../../runtime/image-service.js";
-import type { ContainerState } from "../../runtime/model/container-state.js";
-import { readContainerAnnotation } from "../read-annotation.js";
-import { type Outcome, probeCommand } from "./run-probe.js";
+import type { ImageHealthCheck, RuntimeImage } from "../../runtime/image-service.ts";
+import type { ContainerState } from "../../runtime/model/container-state.ts";
+import { readContainerAnnotation } from "../read-annotation.ts";
+import { type Outcome, probeCommand } from "./run-probe.ts";
 
 /** The complete check, stored with the container for the next agent. */
 const CHECK_ANNOTATION = "sagong.dev/complete-health-check";

@@ -3,11 +3,11 @@ import type { Pod, Probe } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
 import { advanceClock } from "@sagong/insight/fork";
 import { describe, expect, it } from "vitest";
-import type { ContainerState } from "../../runtime/model/container-state.js";
-import { imageHealthCheck } from "../../runtime/oci/images/image-health-check.js";
-import type { ContainerRuntime } from "../../runtime/runtime.js";
-import { healthAnnotations, type HealthCheck, healthCheckOf } from "./health-check.js";
-import { HealthMonitor } from "./health-monitor.js";
+import type { ContainerState } from "../../runtime/model/container-state.ts";
+import { imageHealthCheck } from "../../runtime/oci/images/image-health-check.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
+import { healthAnnotations, type HealthCheck, healthCheckOf } from "./health-check.ts";
+import { HealthMonitor } from "./health-monitor.ts";
 
 /** Runs a check for 40 s, and returns the changes of health with their times in seconds. */
 async function simulateHealthChanges(

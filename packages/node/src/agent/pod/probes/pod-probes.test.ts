@@ -2,10 +2,10 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
 import { advanceClock } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
-import type { ContainerState } from "../../runtime/model/container-state.js";
-import type { ContainerRuntime } from "../../runtime/runtime.js";
-import { PodProbes } from "./pod-probes.js";
-import { ProbeMetrics } from "./probe-metrics.js";
+import type { ContainerState } from "../../runtime/model/container-state.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
+import { PodProbes } from "./pod-probes.ts";
+import { ProbeMetrics } from "./probe-metrics.ts";
 
 const pod: Pod = {
   metadata: { name: "web", uid: "1" },

@@ -1,16 +1,16 @@
 /** The probes of one pod, with one runner per running container, and their results. */
 import { healthOf, parseWaitForPort, WAIT_FOR_PORT } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import type { ContainerState } from "../../runtime/model/container-state.js";
-import type { PodEvent } from "../pod-event.js";
-import type { PodObservation, ProbeResults } from "../pod-observation.js";
-import { ContainerProbes, type ProbeDependencies } from "./container-probes.js";
-import { healthCheckOf, isHealthy } from "./health-check.js";
-import { HealthMonitor } from "./health-monitor.js";
-import { PortWait } from "./port-wait.js";
-import type { ProbeMetrics } from "./probe-metrics.js";
-import { tcpConnect } from "./run-probe.js";
-import { msUntilStarted } from "./started-delay.js";
+import type { ContainerState } from "../../runtime/model/container-state.ts";
+import type { PodEvent } from "../pod-event.ts";
+import type { PodObservation, ProbeResults } from "../pod-observation.ts";
+import { ContainerProbes, type ProbeDependencies } from "./container-probes.ts";
+import { healthCheckOf, isHealthy } from "./health-check.ts";
+import { HealthMonitor } from "./health-monitor.ts";
+import { PortWait } from "./port-wait.ts";
+import type { ProbeMetrics } from "./probe-metrics.ts";
+import { tcpConnect } from "./run-probe.ts";
+import { msUntilStarted } from "./started-delay.ts";
 
 export interface PodProbesDependencies extends Omit<
   ProbeDependencies,

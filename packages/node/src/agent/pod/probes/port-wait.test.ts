@@ -2,8 +2,8 @@ import { parseWaitForPort } from "@sagong/api/extensions";
 import { VirtualClock } from "@sagong/base";
 import { advanceClock } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
-import type { Listener } from "../../runtime/model/port-holders.js";
-import { PortWait, portWaitAnnotations } from "./port-wait.js";
+import type { Listener } from "../../runtime/model/port-holders.ts";
+import { PortWait, portWaitAnnotations } from "./port-wait.ts";
 
 function startWait(text: string) {
   const clock = new VirtualClock();

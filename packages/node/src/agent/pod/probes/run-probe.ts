@@ -2,12 +2,12 @@
 import { connect } from "node:net";
 import type { Container, ExecAction, HTTPGetAction, Probe } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText } from "@sagong/base";
-import { dialError } from "../../runtime/dial-error.js";
-import type { ContainerRuntime } from "../../runtime/runtime.js";
-import { expandVariables } from "../expand-variables.js";
-import { httpGet, type HttpGetOptions } from "../http-get.js";
-import { portNumber } from "../port-number.js";
-import { checkGrpcHealth } from "./grpc-health.js";
+import { dialError } from "../../runtime/dial-error.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
+import { expandVariables } from "../expand-variables.ts";
+import { httpGet, type HttpGetOptions } from "../http-get.ts";
+import { portNumber } from "../port-number.ts";
+import { checkGrpcHealth } from "./grpc-health.ts";
 
 export type Outcome =
   | { readonly ok: true; readonly warning?: string }

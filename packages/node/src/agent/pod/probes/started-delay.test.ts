@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { msUntilStarted } from "./started-delay.js";
+import { msUntilStarted } from "./started-delay.ts";
 
 const startTimes = (createdAtMs: number, startedAtMs: number) => ({ createdAtMs, startedAtMs });
 

@@ -4,7 +4,7 @@
  * rarely sees a container running that fails immediately. This agent sees every start at once.
  * Without a delay, a rolling update would replace working pods with failing ones.
  */
-import type { ContainerState } from "../../runtime/model/container-state.js";
+import type { ContainerState } from "../../runtime/model/container-state.ts";
 
 /** Minimum delay. Most programs with a wrong setting or a missing module have ended by then. */
 const DELAY_MS_MIN = 250;

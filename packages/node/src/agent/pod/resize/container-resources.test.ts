@@ -1,7 +1,7 @@
 import type { Container, Pod, ResourceRequirements } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { requiredResizeAction, resourceAnnotations } from "./container-resources.js";
-import { containerLimits } from "./resource-limits.js";
+import { requiredResizeAction, resourceAnnotations } from "./container-resources.ts";
+import { containerLimits } from "./resource-limits.ts";
 
 const podWith = (resources: ResourceRequirements): Pod => ({
   metadata: {},

@@ -7,7 +7,7 @@ import { equalTrees } from "@sagong/api/codec";
 import type { Container, Pod, ResourceRequirements } from "@sagong/api/gen/core-v1";
 import { toMilliUnits, toWholeUnits } from "@sagong/api/meta";
 import type { ResourceList } from "@sagong/api/types";
-import type { ContainerState } from "../../runtime/model/container-state.js";
+import type { ContainerState } from "../../runtime/model/container-state.ts";
 
 const RESOURCES_ANNOTATION = "sagong.dev/resources";
 /** The limits of the whole pod, which also apply to containers without their own. */

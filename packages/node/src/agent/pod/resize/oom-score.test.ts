@@ -1,6 +1,6 @@
 import type { Container, PodSpec } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { oomScoreAdjust } from "./oom-score.js";
+import { oomScoreAdjust } from "./oom-score.ts";
 
 const NODE_BYTES = 10 * 1024 ** 3;
 

@@ -7,7 +7,7 @@ import { qosClass } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { toWholeUnits } from "@sagong/api/meta";
 import { podRequests } from "@sagong/scheduler/framework";
-import { isSidecar } from "../pod-observation.js";
+import { isSidecar } from "../pod-observation.ts";
 
 const FIRST = 1_000;
 const LAST = -997;

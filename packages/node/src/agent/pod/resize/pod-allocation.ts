@@ -10,8 +10,8 @@ import type { Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
-import type { PodEventSink } from "../pod-event.js";
-import { readPod, savePod } from "../pod-record.js";
+import type { PodEventSink } from "../pod-event.ts";
+import { readPod, savePod } from "../pod-record.ts";
 
 /** Reason why a resize is pending, as in the condition PodResizePending. */
 export interface PendingResize {

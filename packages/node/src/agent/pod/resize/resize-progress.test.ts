@@ -1,13 +1,13 @@
 import type { Container, Pod, PodSpec } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import type { ContainerState } from "../../runtime/model/container-state.js";
-import { planPod } from "../plan-pod-actions.js";
-import type { PodObservation } from "../pod-observation.js";
-import { podStatus } from "../pod-status.js";
-import { observePod } from "../testing/observe-pod.js";
-import { resourceAnnotations } from "./container-resources.js";
-import { isResizeInProgress } from "./resize-progress.js";
-import { podLimits } from "./resource-limits.js";
+import type { ContainerState } from "../../runtime/model/container-state.ts";
+import { planPod } from "../plan-pod-actions.ts";
+import type { PodObservation } from "../pod-observation.ts";
+import { podStatus } from "../pod-status.ts";
+import { observePod } from "../testing/observe-pod.ts";
+import { resourceAnnotations } from "./container-resources.ts";
+import { isResizeInProgress } from "./resize-progress.ts";
+import { podLimits } from "./resource-limits.ts";
 
 const CONTEXT = { hostIp: "127.0.0.1", scheme: "process" };
 const main: Container = { name: "main" };

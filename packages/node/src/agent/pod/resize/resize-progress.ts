@@ -1,9 +1,9 @@
 /** Finds out whether a pod runs with the resources that the node has allocated to it. Pure. */
 import { allContainers } from "@sagong/api";
-import { willRestart } from "../plan-pod-actions.js";
-import { attemptsOf, type PodObservation } from "../pod-observation.js";
-import { requiredResizeAction } from "./container-resources.js";
-import { podLimitsMatch } from "./resource-limits.js";
+import { willRestart } from "../plan-pod-actions.ts";
+import { attemptsOf, type PodObservation } from "../pod-observation.ts";
+import { requiredResizeAction } from "./container-resources.ts";
+import { podLimitsMatch } from "./resource-limits.ts";
 
 /** A container that has ended for good keeps its old resources, and does not delay the resize. */
 export function isResizeInProgress(observation: PodObservation): boolean {

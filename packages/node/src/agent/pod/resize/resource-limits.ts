@@ -7,10 +7,10 @@ import type { Container, Pod, ResourceRequirements } from "@sagong/api/gen/core-
 import { toMilliUnits, toWholeUnits } from "@sagong/api/meta";
 import { podTotals, type ResourceList } from "@sagong/api/types";
 import { podRequests } from "@sagong/scheduler/framework";
-import type { ResourceLimits } from "../../runtime/model/resource-limits.js";
-import type { NodeContext } from "../node-context.js";
-import { enforcedResources } from "./container-resources.js";
-import { oomScoreAdjust } from "./oom-score.js";
+import type { ResourceLimits } from "../../runtime/model/resource-limits.ts";
+import type { NodeContext } from "../node-context.ts";
+import { enforcedResources } from "./container-resources.ts";
+import { oomScoreAdjust } from "./oom-score.ts";
 
 export function containerLimits(
   pod: Pod,

@@ -1,5 +1,5 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { PodObservation } from "../pod-observation.js";
+import type { PodObservation } from "../pod-observation.ts";
 
 /** Returns the observation of a pod that has a sandbox and volumes. `more` overrides fields. */
 export function observePod(pod: Pod, more: Partial<PodObservation> = {}): PodObservation {

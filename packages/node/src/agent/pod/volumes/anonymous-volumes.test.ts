@@ -1,6 +1,6 @@
 import { ANONYMOUS_VOLUMES } from "@sagong/api/extensions";
 import { describe, expect, it } from "vitest";
-import { anonymousVolumesFolder } from "./anonymous-volumes.js";
+import { anonymousVolumesFolder } from "./anonymous-volumes.ts";
 
 const container = { name: "db", volumeMounts: [{ name: "mounted", mountPath: "/data" }] };
 const volumes = [

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { writeDataFolder } from "./atomic-writer.js";
+import { writeDataFolder } from "./atomic-writer.ts";
 
 let dir: string;
 beforeEach(() => {

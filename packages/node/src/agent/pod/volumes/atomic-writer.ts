@@ -23,8 +23,8 @@ import {
 import { dirname, join, relative } from "node:path";
 import type { FileOwner } from "@sagong/api/extensions";
 import { removeTreeSync } from "@sagong/base/real";
-import { makePublicFolder } from "../../folder-access.js";
-import { applyFsGroup, groupMode } from "./fs-group.js";
+import { makePublicFolder } from "../../folder-access.ts";
+import { applyFsGroup, groupMode } from "./fs-group.ts";
 
 export interface DataFile {
   readonly data: Buffer;

@@ -4,16 +4,16 @@ import { dirname, join } from "node:path";
 import { COPY_FROM_IMAGE, parseCopyFromImage } from "@sagong/api/extensions";
 import type { Container, Volume, VolumeMount } from "@sagong/api/gen/core-v1";
 import { removeTreeSync } from "@sagong/base/real";
-import { makePublicFolder } from "../../folder-access.js";
-import { openAnonymousVolume } from "../../runtime/anonymous-volume.js";
-import type { Device, Mount } from "../../runtime/model/container-config.js";
-import { readContainerAnnotation } from "../read-annotation.js";
-import { anonymousVolumesFolder } from "./anonymous-volumes.js";
-import { isReadOnlyLink } from "./persistent-volume.js";
-import { type MountSource, mountSource, volumeDir } from "./prepare-volumes.js";
-import { hasSecrets, isInMemory } from "./secret-volume.js";
-import { bindSubPath } from "./sub-path.js";
-import { type VolumeContext, VolumeError } from "./volume-context.js";
+import { makePublicFolder } from "../../folder-access.ts";
+import { openAnonymousVolume } from "../../runtime/anonymous-volume.ts";
+import type { Device, Mount } from "../../runtime/model/container-config.ts";
+import { readContainerAnnotation } from "../read-annotation.ts";
+import { anonymousVolumesFolder } from "./anonymous-volumes.ts";
+import { isReadOnlyLink } from "./persistent-volume.ts";
+import { type MountSource, mountSource, volumeDir } from "./prepare-volumes.ts";
+import { hasSecrets, isInMemory } from "./secret-volume.ts";
+import { bindSubPath } from "./sub-path.ts";
+import { type VolumeContext, VolumeError } from "./volume-context.ts";
 
 const PROPAGATIONS: Readonly<Record<string, Mount["propagation"]>> = {
   HostToContainer: "host-to-container",

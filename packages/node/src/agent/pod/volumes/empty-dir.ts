@@ -3,9 +3,9 @@ import { chmodSync, existsSync, mkdirSync, readdirSync } from "node:fs";
 import type { EmptyDirVolumeSource } from "@sagong/api/gen/core-v1";
 import { toWholeUnits } from "@sagong/api/meta";
 import { podTotals } from "@sagong/api/types";
-import { isMounted, mayMount, mount } from "../../runtime/mounts.js";
-import { applyFsGroup, type GroupPolicy } from "./fs-group.js";
-import type { VolumeContext } from "./volume-context.js";
+import { isMounted, mayMount, mount } from "../../runtime/mounts.ts";
+import { applyFsGroup, type GroupPolicy } from "./fs-group.ts";
+import type { VolumeContext } from "./volume-context.ts";
 
 /** Containers may run as any user. */
 const OPEN = 0o777;

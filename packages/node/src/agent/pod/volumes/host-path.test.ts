@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { prepareHostPath } from "./host-path.js";
+import { prepareHostPath } from "./host-path.ts";
 
 let dir: string;
 beforeAll(() => {

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, type Stats, statSync, writeFileSync } from "node
 import { MESSAGE_PARTS } from "@sagong/api";
 import type { HostPathVolumeSource } from "@sagong/api/gen/core-v1";
 import { errorText, hasCode } from "@sagong/base";
-import { VolumeError } from "./volume-context.js";
+import { VolumeError } from "./volume-context.ts";
 
 interface HostPathType {
   readonly is: (stats: Stats) => boolean;

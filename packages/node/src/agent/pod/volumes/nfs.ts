@@ -3,8 +3,8 @@ import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { NFSVolumeSource } from "@sagong/api/gen/core-v1";
 import { errorText, urlHost } from "@sagong/base";
-import { isMounted, mayMount, mount, type MountRequest } from "../../runtime/mounts.js";
-import { VolumeError } from "./volume-context.js";
+import { isMounted, mayMount, mount, type MountRequest } from "../../runtime/mounts.ts";
+import { VolumeError } from "./volume-context.ts";
 
 /** Folder among a pod's volumes with the mounts of NFS volumes. */
 export const NFS_FOLDER = "kubernetes.io~nfs";

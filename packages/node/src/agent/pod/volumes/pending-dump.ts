@@ -6,7 +6,7 @@
 import { existsSync, readlinkSync } from "node:fs";
 import { savedClaimsOf } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { volumeDir } from "./prepare-volumes.js";
+import { volumeDir } from "./prepare-volumes.ts";
 
 export function pendingDumpPath(volumeFolder: string): string {
   return `${volumeFolder}.pending-dump`;

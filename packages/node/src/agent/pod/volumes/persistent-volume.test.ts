@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { containerMounts } from "./container-mounts.js";
-import { prepareVolumes } from "./prepare-volumes.js";
-import type { VolumeContext } from "./volume-context.js";
+import { containerMounts } from "./container-mounts.ts";
+import { prepareVolumes } from "./prepare-volumes.ts";
+import type { VolumeContext } from "./volume-context.ts";
 
 describe.each(["local", "hostPath"])("a PersistentVolume with a %s folder", (type) => {
   /** Resolves with the failure's message, or else with `readOnly` of the mount. */

@@ -15,12 +15,12 @@ import { dirname, join } from "node:path";
 import { type Stored, wrongPathText } from "@sagong/api";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { csiVolumeOf, mountOptionsOf } from "@sagong/api/types";
-import { isMounted } from "../../runtime/mounts.js";
-import { requireVolumeFiles } from "./volume-files.js";
-import { applyFsGroup, type GroupPolicy } from "./fs-group.js";
-import { prepareHostPath } from "./host-path.js";
-import { mountNfs, NFS_FOLDER } from "./nfs.js";
-import { type VolumeContext, VolumeError } from "./volume-context.js";
+import { isMounted } from "../../runtime/mounts.ts";
+import { requireVolumeFiles } from "./volume-files.ts";
+import { applyFsGroup, type GroupPolicy } from "./fs-group.ts";
+import { prepareHostPath } from "./host-path.ts";
+import { mountNfs, NFS_FOLDER } from "./nfs.ts";
+import { type VolumeContext, VolumeError } from "./volume-context.ts";
 
 /** Folder among a pod's volumes with the mounts of local block devices. */
 const DEVICES_FOLDER = "kubernetes.io~local-volume";

@@ -4,11 +4,11 @@
  */
 import { mountFailureText } from "@sagong/api";
 import type { Clock } from "@sagong/base";
-import type { PodEventSink } from "../pod-event.js";
-import type { PodObservation } from "../pod-observation.js";
-import { prepareVolumes } from "./prepare-volumes.js";
-import { removeSecretVolumes } from "./secret-volume.js";
-import { DeviceError, type VolumeContext, type VolumeError } from "./volume-context.js";
+import type { PodEventSink } from "../pod-event.ts";
+import type { PodObservation } from "../pod-observation.ts";
+import { prepareVolumes } from "./prepare-volumes.ts";
+import { removeSecretVolumes } from "./secret-volume.ts";
+import { DeviceError, type VolumeContext, type VolumeError } from "./volume-context.ts";
 
 export interface PodVolumesDependencies {
   readonly clock: Clock;

@@ -6,18 +6,18 @@ import { chmodSync, chownSync, existsSync, mkdirSync, realpathSync, statSync } f
 import { dirname, join, relative } from "node:path";
 import type { Volume } from "@sagong/api/gen/core-v1";
 import { inlineVolumeOf, volumeClaimName } from "@sagong/api/types";
-import { makePublicFolder } from "../../folder-access.js";
-import { pullCredentials, type SecretCredentials } from "../images/image-pull-secrets.js";
-import { writeDataFolder } from "./atomic-writer.js";
-import { prepareEmptyDir } from "./empty-dir.js";
-import { groupPolicyOf } from "./fs-group.js";
-import { prepareHostPath } from "./host-path.js";
-import { mountNfs, NFS_FOLDER } from "./nfs.js";
-import { linkPersistentVolume, requireLinkedFiles, setLink } from "./persistent-volume.js";
-import { dataFiles, normalizeVolumePath } from "./projected-files.js";
-import { hasSecrets, mountTmpfs } from "./secret-volume.js";
-import { type VolumeContext, VolumeError } from "./volume-context.js";
-import { volumeOwner } from "./volume-owner.js";
+import { makePublicFolder } from "../../folder-access.ts";
+import { pullCredentials, type SecretCredentials } from "../images/image-pull-secrets.ts";
+import { writeDataFolder } from "./atomic-writer.ts";
+import { prepareEmptyDir } from "./empty-dir.ts";
+import { groupPolicyOf } from "./fs-group.ts";
+import { prepareHostPath } from "./host-path.ts";
+import { mountNfs, NFS_FOLDER } from "./nfs.ts";
+import { linkPersistentVolume, requireLinkedFiles, setLink } from "./persistent-volume.ts";
+import { dataFiles, normalizeVolumePath } from "./projected-files.ts";
+import { hasSecrets, mountTmpfs } from "./secret-volume.ts";
+import { type VolumeContext, VolumeError } from "./volume-context.ts";
+import { volumeOwner } from "./volume-owner.ts";
 
 /**
  * Creates or updates every volume of the pod, after the devices of its claims are ready. Resolves

@@ -9,11 +9,11 @@ import type {
   Volume,
   VolumeProjection,
 } from "@sagong/api/gen/core-v1";
-import { RuntimeError } from "../../runtime/runtime.js";
-import { downwardField, resourceField } from "../downward-api.js";
-import type { DataFiles } from "./atomic-writer.js";
-import { type VolumeContext, VolumeError } from "./volume-context.js";
-import { tokenOwner } from "./volume-owner.js";
+import { RuntimeError } from "../../runtime/runtime.ts";
+import { downwardField, resourceField } from "../downward-api.ts";
+import type { DataFiles } from "./atomic-writer.ts";
+import { type VolumeContext, VolumeError } from "./volume-context.ts";
+import { tokenOwner } from "./volume-owner.ts";
 
 const DEFAULT_MODE = 0o644;
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { asStored } from "@sagong/api/testing";
 import { afterAll, describe, expect, it } from "vitest";
-import { readEnvFileValue } from "./read-env-file.js";
+import { readEnvFileValue } from "./read-env-file.ts";
 
 const podDir = mkdtempSync(join(tmpdir(), "sagong-env-file-"));
 const root = join(podDir, "volumes", "data");

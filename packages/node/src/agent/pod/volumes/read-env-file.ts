@@ -7,11 +7,11 @@ import { join } from "node:path";
 import type { FileKeySelector } from "@sagong/api/gen/core-v1";
 import { errorText, hasCode } from "@sagong/base";
 import { IS_LINUX } from "@sagong/base/real";
-import { configError } from "../../runtime/runtime.js";
-import { findEnvFileValue } from "../parse-env-file.js";
-import { volumeDir } from "./prepare-volumes.js";
-import { openInsideVolume } from "./sub-path.js";
-import type { VolumeContext } from "./volume-context.js";
+import { configError } from "../../runtime/runtime.ts";
+import { findEnvFileValue } from "../parse-env-file.ts";
+import { volumeDir } from "./prepare-volumes.ts";
+import { openInsideVolume } from "./sub-path.ts";
+import type { VolumeContext } from "./volume-context.ts";
 
 const MAX_FILE_BYTES = 1024 * 1024;
 

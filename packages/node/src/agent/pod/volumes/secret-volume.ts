@@ -8,8 +8,8 @@ import { dirname, join } from "node:path";
 import type { Pod, Volume } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import { removeTreeSync } from "@sagong/base/real";
-import { mayMount, mount, removeMountedFolder } from "../../runtime/mounts.js";
-import { type VolumeContext, VolumeError } from "./volume-context.js";
+import { mayMount, mount, removeMountedFolder } from "../../runtime/mounts.ts";
+import { type VolumeContext, VolumeError } from "./volume-context.ts";
 
 export function hasSecrets({ secret, projected }: Volume): boolean {
   const sources = projected?.sources ?? [];

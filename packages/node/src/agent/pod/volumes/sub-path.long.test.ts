@@ -10,8 +10,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { mayMount, unmountBelow } from "../../runtime/mounts.js";
-import { bindSubPath } from "./sub-path.js";
+import { mayMount, unmountBelow } from "../../runtime/mounts.ts";
+import { bindSubPath } from "./sub-path.ts";
 
 let dir: string;
 let root: string;

@@ -15,9 +15,9 @@ import {
 import { dirname, relative } from "node:path";
 import { removeTreeSync } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
-import { unmountBelow } from "../../runtime/mounts.js";
-import type { MountSource } from "./prepare-volumes.js";
-import { VolumeError } from "./volume-context.js";
+import { unmountBelow } from "../../runtime/mounts.ts";
+import type { MountSource } from "./prepare-volumes.ts";
+import { VolumeError } from "./volume-context.ts";
 
 /** Flag of open(2) that opens a path without any access to its content. Node has no constant for it. */
 const O_PATH = 0x200000;

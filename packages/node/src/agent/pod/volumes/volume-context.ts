@@ -2,9 +2,9 @@
 import type { Stored } from "@sagong/api";
 import type { ImageVolumeSource, Pod } from "@sagong/api/gen/core-v1";
 import type { CsiVolume } from "@sagong/api/types";
-import type { SecretCredentials } from "../images/image-pull-secrets.js";
-import type { NodeContext, PodSources } from "../node-context.js";
-import type { GroupPolicy } from "./fs-group.js";
+import type { SecretCredentials } from "../images/image-pull-secrets.ts";
+import type { NodeContext, PodSources } from "../node-context.ts";
+import type { GroupPolicy } from "./fs-group.ts";
 
 export interface VolumeContext {
   readonly pod: Stored<Pod>;

@@ -2,8 +2,8 @@ import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } fro
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { startEmpty } from "../../backups/restore-volume.js";
-import { checkVolumeFiles } from "./volume-files.js";
+import { startEmpty } from "../../backups/restore-volume.ts";
+import { checkVolumeFiles } from "./volume-files.ts";
 
 let dataDir = "";
 let folder = "";

@@ -18,7 +18,7 @@ import {
 import { basename, dirname, join, resolve } from "node:path";
 import { missingFilesText, type ObjectKey } from "@sagong/api";
 import { hasCode } from "@sagong/base";
-import { VolumeError } from "./volume-context.js";
+import { VolumeError } from "./volume-context.ts";
 
 /** Throws `VolumeError` if the path is the folder of one of this node's volumes, and lacks its files. */
 export function requireVolumeFiles(dataDir: string, claim: ObjectKey, path: string): void {

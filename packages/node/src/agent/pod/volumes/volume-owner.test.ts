@@ -1,6 +1,6 @@
 import type { Container } from "@sagong/api/gen/core-v1";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { tokenOwner } from "./volume-owner.js";
+import { tokenOwner } from "./volume-owner.ts";
 
 // User 0 exists in every user namespace in which the tests may run as root.
 const root: Container = { name: "root", securityContext: { runAsUser: 0 } };

@@ -3,7 +3,7 @@ import { type FileOwner, parseVolumeOwners, VOLUME_OWNERS } from "@sagong/api/ex
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import { hasId, readIdMaps } from "@sagong/base/real";
-import { VolumeError } from "./volume-context.js";
+import { VolumeError } from "./volume-context.ts";
 
 /** Caches the result, so that each version of a pod is parsed once rather than once per volume. */
 const PARSED = new WeakMap<Pod, ReadonlyMap<string, FileOwner> | undefined>();

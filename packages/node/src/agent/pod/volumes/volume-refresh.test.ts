@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { volumeRefreshAtMs } from "./volume-refresh.js";
+import { volumeRefreshAtMs } from "./volume-refresh.ts";
 
 const pod = { metadata: {}, spec: { containers: [], volumes: [{ name: "config" }] } };
 

@@ -4,7 +4,7 @@
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
-import { isTerminating } from "../pod-observation.js";
+import { isTerminating } from "../pod-observation.ts";
 
 /** The kubelet's sync period. */
 const REFRESH_MS = 60_000;

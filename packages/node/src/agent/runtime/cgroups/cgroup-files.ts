@@ -3,13 +3,13 @@
  * controller (Documentation/admin-guide/cgroup-v1). Version 2 has one folder for all controllers
  * (cgroup-v2.rst). Pure.
  */
-import type { ResourceLimits } from "../model/resource-limits.js";
+import type { ResourceLimits } from "../model/resource-limits.ts";
 import {
   type GroupFile,
   limitsOfVersion1,
   limitsOfVersion2,
   PERIOD_MICROS,
-} from "./cgroup-limits.js";
+} from "./cgroup-limits.ts";
 
 export interface CgroupVersion {
   /** Returns a group's files and their values, in the order in which to write them. */

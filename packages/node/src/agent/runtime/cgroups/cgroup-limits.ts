@@ -1,5 +1,5 @@
 /** Converts the CPU and memory limits of a container into values of control groups. Pure. */
-import type { ResourceLimits } from "../model/resource-limits.js";
+import type { ResourceLimits } from "../model/resource-limits.ts";
 
 /** A file of a group, and the value to write. */
 export type GroupFile = readonly [file: string, text: string];

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { ControlGroup } from "./control-group.js";
+import { ControlGroup } from "./control-group.ts";
 
 it("kill() asks the kernel to kill a cgroup, and reports if the kernel does not support this", () => {
   const folder = mkdtempSync(join(tmpdir(), "sagong-control-group-"));

@@ -14,9 +14,9 @@ import {
 import { basename, join } from "node:path";
 import { type Clock, delay, hasCode } from "@sagong/base";
 import { signalProcess } from "@sagong/base/real";
-import type { ContainerUsage, CpuThrottling } from "../model/container-state.js";
-import type { ResourceLimits } from "../model/resource-limits.js";
-import { CGROUP_VERSIONS, type CgroupVersion } from "./cgroup-files.js";
+import type { ContainerUsage, CpuThrottling } from "../model/container-state.ts";
+import type { ResourceLimits } from "../model/resource-limits.ts";
+import { CGROUP_VERSIONS, type CgroupVersion } from "./cgroup-files.ts";
 
 /** Total usage of the group's processes. */
 export type GroupUsage = Pick<

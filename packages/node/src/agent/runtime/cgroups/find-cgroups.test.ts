@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { makeTopGroup } from "./find-cgroups.js";
+import { makeTopGroup } from "./find-cgroups.ts";
 
 let root: string;
 beforeEach(() => {

@@ -7,7 +7,7 @@ import { accessSync, constants, existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { errorText, hasCode } from "@sagong/base";
 import { type MountEntry, parseMountTable, readMountInfo } from "@sagong/base/real";
-import { CONTROLLERS, ControlGroup } from "./control-group.js";
+import { CONTROLLERS, ControlGroup } from "./control-group.ts";
 
 /**
  * Subgroup that receives the enclosing container's processes, so that groups can be created inside

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { type MachineLimits, readMachineLimits } from "./machine-limits.js";
+import { type MachineLimits, readMachineLimits } from "./machine-limits.ts";
 
 const MACHINE = { cpus: 8, memoryBytes: 24_000 };
 const UNLIMITED_V1 = "9223372036854771712";

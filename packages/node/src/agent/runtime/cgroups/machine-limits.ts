@@ -6,9 +6,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { availableParallelism, cpus, totalmem } from "node:os";
 import { dirname, join } from "node:path";
-import { ifExistsSync } from "../../../if-exists.js";
-import { readProc } from "../proc-files.js";
-import { type CgroupFacts, ownCgroupFolders, readCgroupFacts } from "./find-cgroups.js";
+import { ifExistsSync } from "../../../if-exists.ts";
+import { readProc } from "../proc-files.ts";
+import { type CgroupFacts, ownCgroupFolders, readCgroupFacts } from "./find-cgroups.ts";
 
 export interface MachineLimits {
   readonly memoryBytes: number;

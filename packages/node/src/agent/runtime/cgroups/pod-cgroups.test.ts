@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { addContainerGroup, PodCgroups } from "./pod-cgroups.js";
+import { addContainerGroup, PodCgroups } from "./pod-cgroups.ts";
 
 it("sets memory.oom.group only on container cgroups, even if an older agent created the parents", () => {
   const root = mkdtempSync(join(tmpdir(), "sagong-pod-groups-"));

@@ -14,10 +14,10 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Clock } from "@sagong/base";
-import type { PodSandboxConfig } from "../model/pod-sandbox.js";
-import type { ResourceLimits } from "../model/resource-limits.js";
-import { ControlGroup } from "./control-group.js";
-import { type CgroupFacts, makeTopGroup, ownCgroupFolders } from "./find-cgroups.js";
+import type { PodSandboxConfig } from "../model/pod-sandbox.ts";
+import type { ResourceLimits } from "../model/resource-limits.ts";
+import { ControlGroup } from "./control-group.ts";
+import { type CgroupFacts, makeTopGroup, ownCgroupFolders } from "./find-cgroups.ts";
 
 /** File that lists a group's paths, one per line. The container wrapper also reads this file. */
 const GROUPS_FILE = "groups";

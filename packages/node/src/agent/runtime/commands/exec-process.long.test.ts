@@ -4,9 +4,9 @@ import type { Readable } from "node:stream";
 import { identifyProcess, realClock } from "@sagong/base/real";
 import { eventually } from "@sagong/fixtures/agent-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { RemoteProcess } from "../model/container-streams.js";
-import { type ExecOptions, startExec } from "./exec-process.js";
-import { supportsTerminals } from "./terminal.js";
+import type { RemoteProcess } from "../model/container-streams.ts";
+import { type ExecOptions, startExec } from "./exec-process.ts";
+import { supportsTerminals } from "./terminal.ts";
 
 let folder: string;
 beforeEach(() => {

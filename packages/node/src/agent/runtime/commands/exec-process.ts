@@ -8,13 +8,13 @@ import { closeSync } from "node:fs";
 import { constants } from "node:os";
 import type { Clock } from "@sagong/base";
 import { pollPipeEnd, signalProcess } from "@sagong/base/real";
-import type { ControlGroup } from "../cgroups/control-group.js";
-import type { ProcessUser } from "../model/container-state.js";
-import type { RemoteProcess } from "../model/container-streams.js";
-import { childrenOf } from "../proc-files.js";
-import { RuntimeError } from "../runtime.js";
-import { sendEofToLateReaders, openPipes, type PipeName } from "./named-pipes.js";
-import { wrapInTerminal, resizeTerminal, terminalEnvironment } from "./terminal.js";
+import type { ControlGroup } from "../cgroups/control-group.ts";
+import type { ProcessUser } from "../model/container-state.ts";
+import type { RemoteProcess } from "../model/container-streams.ts";
+import { childrenOf } from "../proc-files.ts";
+import { RuntimeError } from "../runtime.ts";
+import { sendEofToLateReaders, openPipes, type PipeName } from "./named-pipes.ts";
+import { wrapInTerminal, resizeTerminal, terminalEnvironment } from "./terminal.ts";
 
 export interface ExecOptions {
   readonly cwd: string;

@@ -8,7 +8,7 @@ import { Socket } from "node:net";
 import { promisify } from "node:util";
 import type { Clock, Timer } from "@sagong/base";
 import { IS_LINUX, removeTreeSync } from "@sagong/base/real";
-import type { ProcessUser } from "../model/container-state.js";
+import type { ProcessUser } from "../model/container-state.ts";
 
 const makeFifos = promisify(execFile);
 

@@ -1,6 +1,6 @@
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { runCommand } from "./run-command.js";
+import { runCommand } from "./run-command.ts";
 
 const warned = vi.fn<(warning: Error) => void>();
 beforeEach(() => void process.on("warning", warned));

@@ -3,8 +3,8 @@ import { spawn } from "node:child_process";
 import { setMaxListeners } from "node:events";
 import type { Clock } from "@sagong/base";
 import { signalProcess } from "@sagong/base/real";
-import type { ControlGroup } from "../cgroups/control-group.js";
-import type { ExecResult } from "../model/container-streams.js";
+import type { ControlGroup } from "../cgroups/control-group.ts";
+import type { ExecResult } from "../model/container-streams.ts";
 
 const MAX_OUTPUT_BYTES = 16 * 1024;
 

@@ -7,8 +7,8 @@ import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { type Clock, delay, shellQuoted } from "@sagong/base";
 import { IS_LINUX } from "@sagong/base/real";
-import type { TerminalSize } from "../model/container-streams.js";
-import { childrenOf, readProcLink } from "../proc-files.js";
+import type { TerminalSize } from "../model/container-streams.ts";
+import { childrenOf, readProcLink } from "../proc-files.ts";
 
 const SCRIPT = "/usr/bin/script";
 /** Maximum time until `script` has started its command on the terminal. */

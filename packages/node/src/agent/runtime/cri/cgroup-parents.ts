@@ -7,11 +7,11 @@
 import { mkdirSync } from "node:fs";
 import { join, relative } from "node:path";
 import { removeTreeSync } from "@sagong/base/real";
-import { ControlGroup } from "../cgroups/control-group.js";
-import { type CgroupFacts, listCgroupMounts } from "../cgroups/find-cgroups.js";
-import { PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
-import type { PodSandboxConfig } from "../model/pod-sandbox.js";
-import type { ResourceLimits } from "../model/resource-limits.js";
+import { ControlGroup } from "../cgroups/control-group.ts";
+import { type CgroupFacts, listCgroupMounts } from "../cgroups/find-cgroups.ts";
+import { PodCgroups, readGroup } from "../cgroups/pod-cgroups.ts";
+import type { PodSandboxConfig } from "../model/pod-sandbox.ts";
+import type { ResourceLimits } from "../model/resource-limits.ts";
 
 export interface CgroupParentsOptions {
   /** The agent's data folder. */

@@ -2,9 +2,9 @@
  * Chooses a container's user if the pod sets none. Uses the image's user, and passes it to the
  * runtime the same way as the kubelet.
  */
-import type { ImageService, RuntimeImage } from "../image-service.js";
-import type { ContainerConfig, ContainerUser, UserNames } from "../model/container-config.js";
-import { RuntimeError } from "../runtime.js";
+import type { ImageService, RuntimeImage } from "../image-service.ts";
+import type { ContainerConfig, ContainerUser, UserNames } from "../model/container-config.ts";
+import { RuntimeError } from "../runtime.ts";
 
 export interface ChosenUser {
   readonly user: ContainerUser | undefined;

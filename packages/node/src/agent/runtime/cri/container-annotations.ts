@@ -4,7 +4,7 @@
  */
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { readRecordFile, writeRecordFile } from "../../record-file.js";
+import { readRecordFile, writeRecordFile } from "../../record-file.ts";
 
 type Annotations = Readonly<Record<string, string>>;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { criContainerConfig } from "./container-config.js";
+import { criContainerConfig } from "./container-config.ts";
 
 describe("criContainerConfig()", () => {
   it("adds ID mappings to the mounts of a pod with a user namespace", () => {

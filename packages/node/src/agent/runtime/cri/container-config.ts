@@ -12,19 +12,19 @@ import {
   Signal,
   SupplementalGroupsPolicy,
 } from "@sagong/api/gen/grpc/cri";
-import { usesCgroupV2 } from "../cgroups/find-cgroups.js";
-import { MASKED_PATHS, READ_ONLY_PATHS } from "../masked-paths.js";
+import { usesCgroupV2 } from "../cgroups/find-cgroups.ts";
+import { MASKED_PATHS, READ_ONLY_PATHS } from "../masked-paths.ts";
 import type {
   ContainerConfig,
   ContainerUser,
   Mount,
   SecurityProfile,
-} from "../model/container-config.js";
-import type { PodSandboxConfig } from "../model/pod-sandbox.js";
-import type { ResourceLimits } from "../model/resource-limits.js";
-import { keyValues } from "./key-values.js";
-import { podLabels } from "./pod-labels.js";
-import { idMappings, namespacesOf } from "./sandbox-config.js";
+} from "../model/container-config.ts";
+import type { PodSandboxConfig } from "../model/pod-sandbox.ts";
+import type { ResourceLimits } from "../model/resource-limits.ts";
+import { keyValues } from "./key-values.ts";
+import { podLabels } from "./pod-labels.ts";
+import { idMappings, namespacesOf } from "./sandbox-config.ts";
 
 export interface ContainerContext {
   /** The agent's data folder. */

@@ -9,11 +9,11 @@ import {
   type ContainerStatus,
   RuntimeService,
 } from "@sagong/api/gen/grpc/cri";
-import type { ContainerState } from "../model/container-state.js";
-import { type ContainerFacts, FACTS_ANNOTATION } from "./container-config.js";
-import type { CriConnection } from "./cri-connection.js";
-import { valueOf } from "./key-values.js";
-import { agentLabelSelector, UID_LABEL } from "./pod-labels.js";
+import type { ContainerState } from "../model/container-state.ts";
+import { type ContainerFacts, FACTS_ANNOTATION } from "./container-config.ts";
+import type { CriConnection } from "./cri-connection.ts";
+import { valueOf } from "./key-values.ts";
+import { agentLabelSelector, UID_LABEL } from "./pod-labels.ts";
 
 export interface KnownContainer {
   readonly state: ContainerState;

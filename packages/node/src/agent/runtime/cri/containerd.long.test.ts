@@ -6,20 +6,20 @@ import { realClock } from "@sagong/base/real";
 import { eventually, PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-cluster";
 import { runtimeSuite } from "@sagong/fixtures/runtime-suite";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import type { ContainerConfig } from "../model/container-config.js";
-import type { PodSandboxConfig } from "../model/pod-sandbox.js";
-import type { ContainerRuntime } from "../runtime.js";
-import { openCriRuntime } from "./cri-runtime.js";
+import type { ContainerConfig } from "../model/container-config.ts";
+import type { PodSandboxConfig } from "../model/pod-sandbox.ts";
+import type { ContainerRuntime } from "../runtime.ts";
+import { openCriRuntime } from "./cri-runtime.ts";
 import {
   findMissingContainerdRequirements,
   startContainerd,
   type TestContainerd,
-} from "./testing/containerd.js";
+} from "./testing/containerd.ts";
 import {
   type AuthenticatedRegistry,
   startAuthenticatedRegistry,
-} from "./testing/guarded-registry.js";
-import { TEST_IMAGE } from "./testing/test-images.js";
+} from "./testing/guarded-registry.ts";
+import { TEST_IMAGE } from "./testing/test-images.ts";
 
 const lacks = findMissingContainerdRequirements(process.env);
 const why = lacks === undefined ? "" : ` (skipped: ${lacks})`;

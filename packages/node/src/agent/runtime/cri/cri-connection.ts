@@ -3,8 +3,8 @@
  * container's status shows.
  */
 import { type Channel, type MethodDescriptor, RpcError, StatusCode } from "@sagong/rpc";
-import { pluginChannel } from "../plugin-channel.js";
-import { RuntimeError } from "../runtime.js";
+import { pluginChannel } from "../plugin-channel.ts";
+import { RuntimeError } from "../runtime.ts";
 
 export interface CallOptions {
   /** The error reason to use if the runtime refuses the call, for example `RunContainerError`. */

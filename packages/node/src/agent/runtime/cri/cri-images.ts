@@ -7,9 +7,9 @@ import type {
   PullImageOptions,
   RegistryCredentials,
   RuntimeImage,
-} from "../image-service.js";
-import { RuntimeError } from "../runtime.js";
-import type { CriConnection } from "./cri-connection.js";
+} from "../image-service.ts";
+import { RuntimeError } from "../runtime.ts";
+import type { CriConnection } from "./cri-connection.ts";
 
 /** Timeout of a pull. Nobody waits longer for an image. */
 const PULL_MS = 6 * 60 * 60 * 1000;

@@ -13,10 +13,10 @@ import { silentLogger, VirtualClock } from "@sagong/base";
 import { eventually } from "@sagong/fixtures/agent-cluster";
 import { createServer, implement, Outbox, type RpcServer } from "@sagong/rpc";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { LOG_BYTES_MAX } from "../records/rotate-log.js";
-import type { ContainerRuntime } from "../runtime.js";
-import { openCriRuntime } from "./cri-runtime.js";
-import { podLabels } from "./pod-labels.js";
+import { LOG_BYTES_MAX } from "../records/rotate-log.ts";
+import type { ContainerRuntime } from "../runtime.ts";
+import { openCriRuntime } from "./cri-runtime.ts";
+import { podLabels } from "./pod-labels.ts";
 
 let folder: string;
 const closing: (() => Promise<unknown>)[] = [];

@@ -13,44 +13,44 @@ import type { Duplex } from "node:stream";
 import { type ContainerStats, RuntimeService } from "@sagong/api/gen/grpc/cri";
 import { type Clock, delay, errorText, type Logger } from "@sagong/base";
 import { StatusCode } from "@sagong/rpc";
-import { type CgroupFacts, readCgroupFacts } from "../cgroups/find-cgroups.js";
-import type { ImageService } from "../image-service.js";
-import type { ContainerChange, ContainerConfig } from "../model/container-config.js";
-import type { ContainerState, ContainerUsage } from "../model/container-state.js";
+import { type CgroupFacts, readCgroupFacts } from "../cgroups/find-cgroups.ts";
+import type { ImageService } from "../image-service.ts";
+import type { ContainerChange, ContainerConfig } from "../model/container-config.ts";
+import type { ContainerState, ContainerUsage } from "../model/container-state.ts";
 import type {
   AttachRequest,
   ContainerStreams,
   ExecRequest,
   ExecResult,
   RemoteProcess,
-} from "../model/container-streams.js";
-import type { PodSandbox, PodSandboxConfig } from "../model/pod-sandbox.js";
-import type { ResourceLimits } from "../model/resource-limits.js";
+} from "../model/container-streams.ts";
+import type { PodSandbox, PodSandboxConfig } from "../model/pod-sandbox.ts";
+import type { ResourceLimits } from "../model/resource-limits.ts";
 import {
   type NetworkList,
   writeCniConfig,
   type PodNetworkSettings,
-} from "../network/cni-config.js";
+} from "../network/cni-config.ts";
 import {
   type ContainerRuntime,
   type PodAdmission,
   RuntimeError,
   type RuntimeFeatures,
   type RuntimeHandler,
-} from "../runtime.js";
-import { CgroupParents } from "./cgroup-parents.js";
-import { chooseUser } from "./choose-user.js";
-import { ContainerAnnotations } from "./container-annotations.js";
-import { criContainerConfig, criResources } from "./container-config.js";
-import { ContainerStates, type KnownContainer } from "./container-states.js";
-import { CriConnection, hasStatusCode } from "./cri-connection.js";
-import { CriImageService } from "./cri-images.js";
-import { CriSandboxes } from "./cri-sandboxes.js";
-import { rotateLogs } from "./log-rotation.js";
-import { agentLabelSelector } from "./pod-labels.js";
-import { findUnmetCondition, readRuntimeStatus, type RuntimeStatus } from "./runtime-status.js";
-import { RuntimeWatch } from "./runtime-watch.js";
-import { openCommand, openPort, type StreamDialler } from "./streaming-client.js";
+} from "../runtime.ts";
+import { CgroupParents } from "./cgroup-parents.ts";
+import { chooseUser } from "./choose-user.ts";
+import { ContainerAnnotations } from "./container-annotations.ts";
+import { criContainerConfig, criResources } from "./container-config.ts";
+import { ContainerStates, type KnownContainer } from "./container-states.ts";
+import { CriConnection, hasStatusCode } from "./cri-connection.ts";
+import { CriImageService } from "./cri-images.ts";
+import { CriSandboxes } from "./cri-sandboxes.ts";
+import { rotateLogs } from "./log-rotation.ts";
+import { agentLabelSelector } from "./pod-labels.ts";
+import { findUnmetCondition, readRuntimeStatus, type RuntimeStatus } from "./runtime-status.ts";
+import { RuntimeWatch } from "./runtime-watch.ts";
+import { openCommand, openPort, type StreamDialler } from "./streaming-client.ts";
 
 export interface CriRuntimeOptions {
   /** The agent's data folder. Its path also distinguishes the agent's pods from those of other agents. */

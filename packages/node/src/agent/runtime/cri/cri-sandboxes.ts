@@ -9,12 +9,12 @@ import {
   PodSandboxState,
   RuntimeService,
 } from "@sagong/api/gen/grpc/cri";
-import type { PodSandbox, PodSandboxConfig } from "../model/pod-sandbox.js";
-import { type PodAdmission, RuntimeError } from "../runtime.js";
-import type { CgroupParents } from "./cgroup-parents.js";
-import type { CriConnection } from "./cri-connection.js";
-import { agentLabelSelector } from "./pod-labels.js";
-import { criSandboxConfig, sandboxConfigOf } from "./sandbox-config.js";
+import type { PodSandbox, PodSandboxConfig } from "../model/pod-sandbox.ts";
+import { type PodAdmission, RuntimeError } from "../runtime.ts";
+import type { CgroupParents } from "./cgroup-parents.ts";
+import type { CriConnection } from "./cri-connection.ts";
+import { agentLabelSelector } from "./pod-labels.ts";
+import { criSandboxConfig, sandboxConfigOf } from "./sandbox-config.ts";
 
 export interface CriSandboxesOptions {
   /** The agent's data folder. */

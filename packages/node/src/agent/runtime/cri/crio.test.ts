@@ -5,9 +5,9 @@ import { ContainerPhase } from "@sagong/api/gen/grpc/cri";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { eventually } from "@sagong/fixtures/agent-cluster";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { ContainerRuntime } from "../runtime.js";
-import { openCriRuntime } from "./cri-runtime.js";
-import { crioImage, MockCrio } from "./testing/mock-crio.js";
+import type { ContainerRuntime } from "../runtime.ts";
+import { openCriRuntime } from "./cri-runtime.ts";
+import { crioImage, MockCrio } from "./testing/mock-crio.ts";
 
 const IMAGE = "registry.test/web";
 

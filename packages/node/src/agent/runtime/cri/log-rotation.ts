@@ -4,10 +4,10 @@
  */
 import { RuntimeService } from "@sagong/api/gen/grpc/cri";
 import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
-import { rotateLog } from "../records/rotate-log.js";
-import { RuntimeError } from "../runtime.js";
-import type { ContainerStates } from "./container-states.js";
-import { type CriConnection, UNREACHABLE } from "./cri-connection.js";
+import { rotateLog } from "../records/rotate-log.ts";
+import { RuntimeError } from "../runtime.ts";
+import type { ContainerStates } from "./container-states.ts";
+import { type CriConnection, UNREACHABLE } from "./cri-connection.ts";
 
 export interface LogRotationDependencies {
   readonly connection: CriConnection;

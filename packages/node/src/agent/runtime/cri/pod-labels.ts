@@ -3,7 +3,7 @@
  * crictl shows the pod.
  */
 import type { KeyValue } from "@sagong/api/gen/grpc/cri";
-import { keyValues } from "./key-values.js";
+import { keyValues } from "./key-values.ts";
 
 export const UID_LABEL = "io.kubernetes.pod.uid";
 /** Several agents may share a runtime. The value is the path of the agent's folder. */

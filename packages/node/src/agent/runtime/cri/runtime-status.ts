@@ -1,6 +1,6 @@
 /** Reads the status of a runtime: whether it is ready, and which handlers RuntimeClasses may name. Pure. */
 import { CgroupDriver, type StatusResponse } from "@sagong/api/gen/grpc/cri";
-import { valueOf } from "./key-values.js";
+import { valueOf } from "./key-values.ts";
 
 export interface RuntimeStatus {
   /** Explains why the pod network is not ready yet. */

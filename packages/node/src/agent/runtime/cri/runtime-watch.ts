@@ -5,7 +5,7 @@
 import { RuntimeService } from "@sagong/api/gen/grpc/cri";
 import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
 import { StatusCode } from "@sagong/rpc";
-import { type CriConnection, hasStatusCode } from "./cri-connection.js";
+import { type CriConnection, hasStatusCode } from "./cri-connection.ts";
 
 export interface RuntimeWatchDependencies {
   readonly connection: CriConnection;

@@ -10,10 +10,10 @@ import {
   Protocol,
   UserNamespace,
 } from "@sagong/api/gen/grpc/cri";
-import type { IdRange, PodSandboxConfig } from "../model/pod-sandbox.js";
-import { RuntimeError } from "../runtime.js";
-import { keyValues, valueOf } from "./key-values.js";
-import { podLabels } from "./pod-labels.js";
+import type { IdRange, PodSandboxConfig } from "../model/pod-sandbox.ts";
+import { RuntimeError } from "../runtime.ts";
+import { keyValues, valueOf } from "./key-values.ts";
+import { podLabels } from "./pod-labels.ts";
 
 export interface SandboxContext {
   /** The agent's data folder. */

@@ -18,8 +18,8 @@ import {
   requestCommandStreams,
   SpdyConnection,
 } from "@sagong/client/streaming";
-import type { RemoteProcess, TerminalSize } from "../model/container-streams.js";
-import { RuntimeError } from "../runtime.js";
+import type { RemoteProcess, TerminalSize } from "../model/container-streams.ts";
+import { RuntimeError } from "../runtime.ts";
 
 /** Opens a connection to the runtime's stream server. */
 export type StreamDialler = (place: { readonly host: string; readonly port: number }) => Duplex;

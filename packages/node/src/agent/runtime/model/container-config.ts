@@ -1,6 +1,6 @@
 /** The settings from which a runtime creates a container. */
 import type { Ulimit } from "@sagong/api/extensions";
-import type { ResourceLimits } from "./resource-limits.js";
+import type { ResourceLimits } from "./resource-limits.ts";
 
 export interface ContainerConfig {
   readonly name: string;

@@ -1,5 +1,5 @@
 /** The state of a container and its use of resources, as a runtime reports them. */
-import type { InterfaceCounters } from "../network-stats.js";
+import type { InterfaceCounters } from "../network-stats.ts";
 
 export interface ContainerState {
   readonly id: string;

@@ -1,5 +1,5 @@
 /** The settings and the state of a sandbox, which the containers of a pod share. */
-import type { ResourceLimits } from "./resource-limits.js";
+import type { ResourceLimits } from "./resource-limits.ts";
 
 export interface PodSandboxConfig {
   readonly namespace: string;

@@ -1,5 +1,5 @@
 /** Questions and answers about the processes that listen on a port. */
-import type { PodSandboxConfig } from "./pod-sandbox.js";
+import type { PodSandboxConfig } from "./pod-sandbox.ts";
 
 /** The address and port that a client would connect to. */
 export interface PortAddress {

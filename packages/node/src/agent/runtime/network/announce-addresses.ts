@@ -4,7 +4,7 @@
  * pods would keep sending to the deleted pod that had these addresses before.
  */
 import { runTool } from "@sagong/network/nftables";
-import { type CniResult, INTERFACE } from "./cni-plugin.js";
+import { type CniResult, INTERFACE } from "./cni-plugin.ts";
 
 /** With these settings, the kernel announces a MAC address that is set, even to its old value. */
 const ANNOUNCE = `cd /proc/sys/net && echo 1 >ipv4/conf/$1/arp_notify &&

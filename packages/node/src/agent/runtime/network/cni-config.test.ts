@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { defaultNetworkList, readNetworkList } from "./cni-config.js";
+import { defaultNetworkList, readNetworkList } from "./cni-config.ts";
 
 let folder: string;
 beforeEach(() => {

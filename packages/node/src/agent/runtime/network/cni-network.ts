@@ -15,9 +15,9 @@ import type { Duplex } from "node:stream";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { findExecutable, toolFolders } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
-import { readRecordFile, writeRecordFile } from "../../record-file.js";
-import { RuntimeError } from "../runtime.js";
-import { announceAddresses } from "./announce-addresses.js";
+import { readRecordFile, writeRecordFile } from "../../record-file.ts";
+import { RuntimeError } from "../runtime.ts";
+import { announceAddresses } from "./announce-addresses.ts";
 import {
   canCheck,
   type NetworkList,
@@ -25,19 +25,19 @@ import {
   type PluginConfig,
   readNetworkList,
   type PodNetworkSettings,
-} from "./cni-config.js";
-import { callPlugin, type CniResult, type PluginCall } from "./cni-plugin.js";
-import { connectInNamespace } from "./connect-in-namespace.js";
-import { redirectDockerDns } from "./docker-dns-address.js";
-import { isNamespace, removeNamespace } from "./keep-namespace.js";
+} from "./cni-config.ts";
+import { callPlugin, type CniResult, type PluginCall } from "./cni-plugin.ts";
+import { connectInNamespace } from "./connect-in-namespace.ts";
+import { redirectDockerDns } from "./docker-dns-address.ts";
+import { isNamespace, removeNamespace } from "./keep-namespace.ts";
 import {
   listNamespaces,
   makeNamespace,
   NAMESPACE_FOLDER,
   prepareNamespaceFolder,
-} from "./network-namespace.js";
-import type { PodNetwork, SandboxNetworkRequest } from "./pod-network.js";
-import { requirePodNetworks } from "./requirements.js";
+} from "./network-namespace.ts";
+import type { PodNetwork, SandboxNetworkRequest } from "./pod-network.ts";
+import { requirePodNetworks } from "./requirements.ts";
 
 /** Names of the pods' bridges begin with this text. */
 export const BRIDGE_PREFIX = "sg-";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { callPlugin, type CniResult, type PluginCall } from "./cni-plugin.js";
+import { callPlugin, type CniResult, type PluginCall } from "./cni-plugin.ts";
 
 let folder: string;
 beforeEach(() => {

@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { findExecutable, toolFolders } from "@sagong/base/real";
 import type { Clock } from "@sagong/base";
-import type { PluginConfig } from "./cni-config.js";
+import type { PluginConfig } from "./cni-config.ts";
 
 export interface CniResult {
   readonly ips?: readonly { readonly address: string }[];

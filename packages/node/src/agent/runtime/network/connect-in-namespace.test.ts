@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { text as readText } from "node:stream/consumers";
 import { expect, it } from "vitest";
-import { connectInNamespace } from "./connect-in-namespace.js";
+import { connectInNamespace } from "./connect-in-namespace.ts";
 
 const within = (command: readonly string[]): readonly string[] => command;
 

@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { connect, Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { hasCode } from "@sagong/base";
-import { connectError } from "../dial-error.js";
+import { connectError } from "../dial-error.ts";
 
 export interface PodPort {
   /** Addresses of the pod. */

@@ -3,15 +3,15 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mountsBelow } from "@sagong/base/real";
-import { canOverrideFiles } from "../process/view/own-files.js";
+import { canOverrideFiles } from "../process/view/own-files.ts";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import {
   isNamespace,
   createPersistentNamespace,
   removeNamespace,
   makeSharedMount,
-} from "./keep-namespace.js";
-import { makeNamespace } from "./network-namespace.js";
+} from "./keep-namespace.ts";
+import { makeNamespace } from "./network-namespace.ts";
 
 const isRoot = process.platform === "linux" && process.getuid?.() === 0 && canOverrideFiles();
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { LoopbackAddresses } from "./loopback-addresses.js";
+import { LoopbackAddresses } from "./loopback-addresses.ts";
 
 describe("LoopbackAddresses", () => {
   it("allocate() gives each address once and skips reserved ones", () => {

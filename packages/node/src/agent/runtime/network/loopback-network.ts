@@ -1,6 +1,6 @@
 /** Pods share the machine's own network. Each pod gets its own address on it. */
-import type { PodNetwork, SandboxNetworkRequest } from "./pod-network.js";
-import { LoopbackAddresses } from "./loopback-addresses.js";
+import type { PodNetwork, SandboxNetworkRequest } from "./pod-network.ts";
+import { LoopbackAddresses } from "./loopback-addresses.ts";
 
 export class LoopbackNetwork implements PodNetwork {
   readonly isForRunning: boolean = false;

@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runTool } from "@sagong/network/nftables";
-import { createPersistentNamespace, makeSharedMount } from "./keep-namespace.js";
+import { createPersistentNamespace, makeSharedMount } from "./keep-namespace.ts";
 
 /** The folder used when the agent is root on the machine. */
 export const NAMESPACE_FOLDER = "/run/netns";

@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import type { ProcessUser } from "../model/container-state.js";
-import { CniNetwork, type CniNetworkDependencies, type CniNetworkOptions } from "./cni-network.js";
-import { LoopbackNetwork } from "./loopback-network.js";
-import type { PodNetwork } from "./pod-network.js";
+import type { ProcessUser } from "../model/container-state.ts";
+import { CniNetwork, type CniNetworkDependencies, type CniNetworkOptions } from "./cni-network.ts";
+import { LoopbackNetwork } from "./loopback-network.ts";
+import type { PodNetwork } from "./pod-network.ts";
 
 /**
  * Configuration and program folders of CNI plug-ins, like --cni-conf-dir and --cni-bin-dir of the

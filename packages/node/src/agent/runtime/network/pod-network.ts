@@ -3,8 +3,8 @@
  * (`loopback-network.ts`), or a network namespace with its own addresses (`cni-network.ts`).
  */
 import type { Duplex } from "node:stream";
-import type { PodSandboxConfig } from "../model/pod-sandbox.js";
-import type { PodNetworkSettings } from "./cni-config.js";
+import type { PodSandboxConfig } from "../model/pod-sandbox.ts";
+import type { PodNetworkSettings } from "./cni-config.ts";
 
 export interface SandboxNetworkRequest {
   /** Id of the pod's sandbox. */

@@ -2,8 +2,8 @@
 import { spawnSync } from "node:child_process";
 import { errorText } from "@sagong/base";
 import { envWithToolPath, findExecutable, IS_LINUX, toolFolders } from "@sagong/base/real";
-import { findPlugin } from "./cni-plugin.js";
-import { readNetworkList } from "./cni-config.js";
+import { findPlugin } from "./cni-plugin.ts";
+import { readNetworkList } from "./cni-config.ts";
 
 export interface PodNetworkRequirements {
   /**

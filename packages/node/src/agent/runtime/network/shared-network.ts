@@ -3,7 +3,7 @@
  * pod networks, and that no address is used twice.
  */
 import type { Duplex } from "node:stream";
-import type { PodNetwork, SandboxNetworkRequest } from "./pod-network.js";
+import type { PodNetwork, SandboxNetworkRequest } from "./pod-network.ts";
 
 /** Returns `count` views of `network`, one per runtime. */
 export function shareNetwork(network: PodNetwork, count: number): readonly PodNetwork[] {

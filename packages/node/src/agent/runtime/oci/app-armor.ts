@@ -2,8 +2,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { errorText, type Logger } from "@sagong/base";
 import { runTool } from "@sagong/network/nftables";
-import { findTool } from "./runc.js";
-import { ABI, type AppArmor, defaultProfileText } from "./spec/app-armor-profile.js";
+import { findTool } from "./runc.ts";
+import { ABI, type AppArmor, defaultProfileText } from "./spec/app-armor-profile.ts";
 
 const PROFILES = "/sys/kernel/security/apparmor/profiles";
 

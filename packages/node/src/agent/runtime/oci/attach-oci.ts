@@ -6,10 +6,10 @@ import { statSync } from "node:fs";
 import { PassThrough, type Writable } from "node:stream";
 import { type Clock, delay } from "@sagong/base";
 import { waitForDrain } from "@sagong/base/real";
-import { parseCriLine } from "../../logs/log-query.js";
-import { type Position, recordsFrom } from "../../logs/log-records.js";
-import { type LogFile, openNewest, openNext } from "../../logs/open-log-files.js";
-import type { ContainerStreams, TerminalSize } from "../model/container-streams.js";
+import { parseCriLine } from "../../logs/log-query.ts";
+import { type Position, recordsFrom } from "../../logs/log-records.ts";
+import { type LogFile, openNewest, openNext } from "../../logs/open-log-files.ts";
+import type { ContainerStreams, TerminalSize } from "../model/container-streams.ts";
 
 export interface AttachTarget {
   readonly logPath: string;

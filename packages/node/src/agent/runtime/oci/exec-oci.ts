@@ -8,17 +8,17 @@ import { join } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { type Clock, delay } from "@sagong/base";
 import { removeTreeSync, signalProcess } from "@sagong/base/real";
-import { startExec } from "../commands/exec-process.js";
-import { runCommand } from "../commands/run-command.js";
-import { setTerminalSize } from "../commands/terminal.js";
-import type { ProcessUser } from "../model/container-state.js";
-import type { ExecRequest, ExecResult, RemoteProcess } from "../model/container-streams.js";
-import { findDescendants } from "../proc-files.js";
-import { RuntimeError } from "../runtime.js";
-import { readUserFiles } from "./image-files.js";
-import { extractErrorMessage, type Runc, TOOL_ENVIRONMENT } from "./runc.js";
-import { homeOf, imageUser } from "./spec/image-user.js";
-import { type ProcessSpec, type RuntimeSpec, specText } from "./spec/runtime-spec.js";
+import { startExec } from "../commands/exec-process.ts";
+import { runCommand } from "../commands/run-command.ts";
+import { setTerminalSize } from "../commands/terminal.ts";
+import type { ProcessUser } from "../model/container-state.ts";
+import type { ExecRequest, ExecResult, RemoteProcess } from "../model/container-streams.ts";
+import { findDescendants } from "../proc-files.ts";
+import { RuntimeError } from "../runtime.ts";
+import { readUserFiles } from "./image-files.ts";
+import { extractErrorMessage, type Runc, TOOL_ENVIRONMENT } from "./runc.ts";
+import { homeOf, imageUser } from "./spec/image-user.ts";
+import { type ProcessSpec, type RuntimeSpec, specText } from "./spec/runtime-spec.ts";
 
 export interface ExecTarget {
   readonly id: string;

@@ -1,7 +1,7 @@
 /** Finds the highest ulimits that this agent may give a container. Higher ones would fail its start. */
 import { readFileSync } from "node:fs";
 import { ULIMIT_NAMES, UNLIMITED } from "@sagong/api/extensions";
-import { findLowestOomScore, NEVER_KILLED } from "./lowest-oom-score.js";
+import { findLowestOomScore, NEVER_KILLED } from "./lowest-oom-score.ts";
 
 export function findHighestUlimits(): Readonly<Record<string, number>> {
   // The lowest score needs the same capability as a higher hard limit.

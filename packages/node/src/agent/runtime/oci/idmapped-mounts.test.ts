@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { mapMounts } from "./idmapped-mounts.js";
-import type { NamespaceSpec, RuntimeSpec } from "./spec/runtime-spec.js";
+import { mapMounts } from "./idmapped-mounts.ts";
+import type { NamespaceSpec, RuntimeSpec } from "./spec/runtime-spec.ts";
 
 const spec = (namespaces: readonly NamespaceSpec[]): RuntimeSpec => ({
   ociVersion: "1.0.2",

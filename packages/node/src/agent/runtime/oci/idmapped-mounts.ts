@@ -10,8 +10,8 @@
  * taken over its mounts.
  */
 import { join } from "node:path";
-import { USERS_MOUNTS, USERS_ROOT } from "../sandboxes/user-namespace.js";
-import type { MountSpec, RuntimeSpec } from "./spec/runtime-spec.js";
+import { USERS_MOUNTS, USERS_ROOT } from "../sandboxes/user-namespace.ts";
+import type { MountSpec, RuntimeSpec } from "./spec/runtime-spec.ts";
 
 export interface IdmappedMounts {
   /** Path of the pod's user namespace. */

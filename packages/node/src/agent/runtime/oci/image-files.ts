@@ -3,9 +3,9 @@
  * wins.
  */
 import { lstatSync, readFileSync } from "node:fs";
-import { RootFolder } from "../../../images/unpack/root-folder.js";
-import { ImageError } from "../../../images/image-error.js";
-import type { UserFiles } from "./spec/image-user.js";
+import { RootFolder } from "../../../images/unpack/root-folder.ts";
+import { ImageError } from "../../../images/image-error.ts";
+import type { UserFiles } from "./spec/image-user.ts";
 
 const FILE_BYTES_MAX = 4 * 1024 * 1024;
 

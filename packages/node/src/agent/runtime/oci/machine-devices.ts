@@ -1,9 +1,9 @@
 /** Describes device files of the machine for runc. */
 import { readdirSync, type Stats, statSync } from "node:fs";
 import { join } from "node:path";
-import type { Device } from "../model/container-config.js";
-import { RuntimeError } from "../runtime.js";
-import type { DeviceSpec } from "./spec/runtime-spec.js";
+import type { Device } from "../model/container-config.ts";
+import { RuntimeError } from "../runtime.ts";
+import type { DeviceSpec } from "./spec/runtime-spec.ts";
 
 /** Entries in /dev of which each container has its own copy. */
 const OWN: ReadonlySet<string> = new Set(["console", "fd", "mqueue", "ptmx", "pts", "shm"]);

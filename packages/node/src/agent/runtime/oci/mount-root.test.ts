@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import type { Bundle } from "./oci-container.js";
-import { withRootMountPrefix } from "./mount-root.js";
-import type { MountSpec } from "./spec/runtime-spec.js";
+import type { Bundle } from "./oci-container.ts";
+import { withRootMountPrefix } from "./mount-root.ts";
+import type { MountSpec } from "./spec/runtime-spec.ts";
 
 const proc: MountSpec = { destination: "/proc", type: "proc", source: "proc", options: [] };
 const root: MountSpec = {

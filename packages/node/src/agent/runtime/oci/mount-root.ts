@@ -3,7 +3,7 @@
  * runc has refused to since 1.2.8 and 1.3.3. Pure.
  */
 import { join } from "node:path";
-import type { Bundle } from "./oci-container.js";
+import type { Bundle } from "./oci-container.ts";
 
 /**
  * Returns the container with a command prefix (`entrance`) that mounts its root. Containers of pods

@@ -20,31 +20,31 @@ import {
   removeTreeSync,
   signalProcess,
 } from "@sagong/base/real";
-import { readGroup } from "../cgroups/pod-cgroups.js";
+import { readGroup } from "../cgroups/pod-cgroups.ts";
 import {
   type ContainerEnd,
   toContainerEnd,
   LocalContainer,
   START_INTERRUPTED,
   STOPPED_BEFORE_START,
-} from "../local-container.js";
-import { type ContainerState, START_ERROR, START_ERROR_CODE } from "../model/container-state.js";
-import type { AttachRequest, ContainerStreams, TerminalSize } from "../model/container-streams.js";
-import { unmountBelow } from "../mounts.js";
+} from "../local-container.ts";
+import { type ContainerState, START_ERROR, START_ERROR_CODE } from "../model/container-state.ts";
+import type { AttachRequest, ContainerStreams, TerminalSize } from "../model/container-streams.ts";
+import { unmountBelow } from "../mounts.ts";
 import {
   type ContainerRecord,
   phaseOf,
   readRecord,
   saveRecord,
   stateOf,
-} from "../records/container-record.js";
-import { rotateLog } from "../records/rotate-log.js";
-import { RuntimeError } from "../runtime.js";
-import { attachOci } from "./attach-oci.js";
-import { hasConmon } from "./monitor/conmon.js";
-import type { ContainerMonitor, StartedContainer } from "./monitor/container-monitor.js";
-import type { Runc } from "./runc.js";
-import { type RuntimeSpec, specText } from "./spec/runtime-spec.js";
+} from "../records/container-record.ts";
+import { rotateLog } from "../records/rotate-log.ts";
+import { RuntimeError } from "../runtime.ts";
+import { attachOci } from "./attach-oci.ts";
+import { hasConmon } from "./monitor/conmon.ts";
+import type { ContainerMonitor, StartedContainer } from "./monitor/container-monitor.ts";
+import type { Runc } from "./runc.ts";
+import { type RuntimeSpec, specText } from "./spec/runtime-spec.ts";
 
 export interface OciRecord extends ContainerRecord {
   readonly imageRef: string;

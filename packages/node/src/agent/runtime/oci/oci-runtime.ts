@@ -19,38 +19,38 @@ import { dirname, join, resolve } from "node:path";
 import { MESSAGE_PARTS } from "@sagong/api";
 import { errorText, Mutex } from "@sagong/base";
 import { readIdMaps } from "@sagong/base/real";
-import type { RegistrySettings } from "../../../images/registry-client/registry-settings.js";
-import { usesCgroupV2, readCgroupFacts } from "../cgroups/find-cgroups.js";
+import type { RegistrySettings } from "../../../images/registry-client/registry-settings.ts";
+import { usesCgroupV2, readCgroupFacts } from "../cgroups/find-cgroups.ts";
 import {
   addContainerGroup,
   PodCgroups,
   readGroup,
   removeRuncGroups,
-} from "../cgroups/pod-cgroups.js";
-import { newRuntimeId } from "../container-table.js";
-import { LocalRuntime, type LocalRuntimeDependencies } from "../local-runtime.js";
-import type { ContainerConfig } from "../model/container-config.js";
-import type { ContainerUsage } from "../model/container-state.js";
-import type { ExecRequest, ExecResult, RemoteProcess } from "../model/container-streams.js";
-import type { PodSandboxConfig } from "../model/pod-sandbox.js";
-import { podInterfaces } from "../network-stats.js";
-import type { PodNetwork } from "../network/pod-network.js";
-import { type ContainerRuntime, RuntimeError, type RuntimeFeatures } from "../runtime.js";
-import { loadDefaultProfile, readAppArmor } from "./app-armor.js";
-import { execInOci, type ExecTarget, execSyncInOci } from "./exec-oci.js";
-import { EMPTY_IMAGE, prepareEmptyImage } from "./images/empty-image.js";
-import { OciImages } from "./images/oci-images.js";
-import { makeBundle } from "./make-bundle.js";
-import { Conmon } from "./monitor/conmon.js";
-import type { ContainerMonitor } from "./monitor/container-monitor.js";
-import { NodeMonitor } from "./monitor/node-monitor.js";
-import { withRootMountPrefix } from "./mount-root.js";
-import { OciContainer, type OciContainerDependencies } from "./oci-container.js";
-import { supportsRecursiveReadOnly, supportsUserNamespaces } from "./requirements.js";
-import { adaptToAgentNamespace } from "./rootless/own-namespace.js";
-import { Runc } from "./runc.js";
-import { killSharedInitProcess, createSharedNamespaces } from "./shared-processes.js";
-import { VolumePopulator } from "./volumes/new-volumes.js";
+} from "../cgroups/pod-cgroups.ts";
+import { newRuntimeId } from "../container-table.ts";
+import { LocalRuntime, type LocalRuntimeDependencies } from "../local-runtime.ts";
+import type { ContainerConfig } from "../model/container-config.ts";
+import type { ContainerUsage } from "../model/container-state.ts";
+import type { ExecRequest, ExecResult, RemoteProcess } from "../model/container-streams.ts";
+import type { PodSandboxConfig } from "../model/pod-sandbox.ts";
+import { podInterfaces } from "../network-stats.ts";
+import type { PodNetwork } from "../network/pod-network.ts";
+import { type ContainerRuntime, RuntimeError, type RuntimeFeatures } from "../runtime.ts";
+import { loadDefaultProfile, readAppArmor } from "./app-armor.ts";
+import { execInOci, type ExecTarget, execSyncInOci } from "./exec-oci.ts";
+import { EMPTY_IMAGE, prepareEmptyImage } from "./images/empty-image.ts";
+import { OciImages } from "./images/oci-images.ts";
+import { makeBundle } from "./make-bundle.ts";
+import { Conmon } from "./monitor/conmon.ts";
+import type { ContainerMonitor } from "./monitor/container-monitor.ts";
+import { NodeMonitor } from "./monitor/node-monitor.ts";
+import { withRootMountPrefix } from "./mount-root.ts";
+import { OciContainer, type OciContainerDependencies } from "./oci-container.ts";
+import { supportsRecursiveReadOnly, supportsUserNamespaces } from "./requirements.ts";
+import { adaptToAgentNamespace } from "./rootless/own-namespace.ts";
+import { Runc } from "./runc.ts";
+import { killSharedInitProcess, createSharedNamespaces } from "./shared-processes.ts";
+import { VolumePopulator } from "./volumes/new-volumes.ts";
 
 export interface OciRuntimeOptions {
   readonly rootDir: string;

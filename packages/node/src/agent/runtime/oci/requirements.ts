@@ -3,10 +3,10 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { release } from "node:os";
 import { IS_LINUX, parseMountTable, readIdMaps, readMountInfo } from "@sagong/base/real";
-import { usesCgroupV2, isCgroupMount } from "../cgroups/find-cgroups.js";
-import { canOverrideFiles } from "../process/view/own-files.js";
-import { NodeMonitor } from "./monitor/node-monitor.js";
-import { findRunc, findTool, TOOL_ENVIRONMENT } from "./runc.js";
+import { usesCgroupV2, isCgroupMount } from "../cgroups/find-cgroups.ts";
+import { canOverrideFiles } from "../process/view/own-files.ts";
+import { NodeMonitor } from "./monitor/node-monitor.ts";
+import { findRunc, findTool, TOOL_ENVIRONMENT } from "./runc.ts";
 
 /** Returns the missing requirement and how to meet it. Undefined if nothing is missing. */
 export function whyOciUnavailable(): string | undefined {

@@ -8,13 +8,13 @@ import { seededRandom, silentLogger } from "@sagong/base";
 import { randomSeed, realClock } from "@sagong/base/real";
 import { eventually, PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { buildImage } from "../../../images/archive/build-image.js";
-import { ImageStore } from "../../../images/store/image-store.js";
-import type { ContainerConfig } from "../model/container-config.js";
-import type { PodSandboxConfig } from "../model/pod-sandbox.js";
-import { LoopbackNetwork } from "../network/loopback-network.js";
-import { openOciRuntime } from "./oci-runtime.js";
-import { missingForImages, writeShellRoot } from "./testing/shell-image.js";
+import { buildImage } from "../../../images/archive/build-image.ts";
+import { ImageStore } from "../../../images/store/image-store.ts";
+import type { ContainerConfig } from "../model/container-config.ts";
+import type { PodSandboxConfig } from "../model/pod-sandbox.ts";
+import { LoopbackNetwork } from "../network/loopback-network.ts";
+import { openOciRuntime } from "./oci-runtime.ts";
+import { missingForImages, writeShellRoot } from "./testing/shell-image.ts";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { findRunc, extractErrorMessage, readsIdMappings, parseVersion } from "./runc.js";
+import { findRunc, extractErrorMessage, readsIdMappings, parseVersion } from "./runc.ts";
 
 it("findRunc() finds a runc on the PATH, outside the system's folders", () => {
   const folder = mkdtempSync(join(tmpdir(), "sagong-path-"));

@@ -8,9 +8,9 @@ import { basename, join } from "node:path";
 import { errorText } from "@sagong/base";
 import { findExecutable, toolFolders } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
-import { usesCgroupV2 } from "../cgroups/find-cgroups.js";
-import { RuntimeError } from "../runtime.js";
-import type { RuntimeSpec } from "./spec/runtime-spec.js";
+import { usesCgroupV2 } from "../cgroups/find-cgroups.ts";
+import { RuntimeError } from "../runtime.ts";
+import type { RuntimeSpec } from "./spec/runtime-spec.ts";
 
 /**
  * Environment for the tools themselves. A container's processes get their environment from the

@@ -12,11 +12,11 @@ import {
   type ProcessIdentity,
   signalProcess,
 } from "@sagong/base/real";
-import { readRecordFile, writeRecordFile } from "../../record-file.js";
-import { childrenOf } from "../proc-files.js";
-import { RuntimeError } from "../runtime.js";
-import { TOOL_ENVIRONMENT } from "./runc.js";
-import type { NamespaceSpec } from "./spec/runtime-spec.js";
+import { readRecordFile, writeRecordFile } from "../../record-file.ts";
+import { childrenOf } from "../proc-files.ts";
+import { RuntimeError } from "../runtime.ts";
+import { TOOL_ENVIRONMENT } from "./runc.ts";
+import type { NamespaceSpec } from "./spec/runtime-spec.ts";
 
 const RECORD = "first-process.json";
 const FIRST = "while :; do sleep 86400 & wait $!; done";

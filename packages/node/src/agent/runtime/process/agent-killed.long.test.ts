@@ -5,10 +5,10 @@ import { seededRandom, silentLogger } from "@sagong/base";
 import { identifyProcess, randomSeed, realClock } from "@sagong/base/real";
 import { eventually, PROCESS_TEST_TIMEOUT_MS, processesIn } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import type { ContainerState } from "../model/container-state.js";
-import type { ContainerRuntime } from "../runtime.js";
-import { type KillPoint, emitAgent, runAndKill } from "../testing/kill-agent.js";
-import { openProcessRuntime } from "./process-runtime.js";
+import type { ContainerState } from "../model/container-state.ts";
+import type { ContainerRuntime } from "../runtime.ts";
+import { type KillPoint, emitAgent, runAndKill } from "../testing/kill-agent.ts";
+import { openProcessRuntime } from "./process-runtime.ts";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

@@ -3,11 +3,11 @@ import { closeSync, constants, openSync } from "node:fs";
 import { Socket } from "node:net";
 import { type Clock, hasCode } from "@sagong/base";
 import { isSameProcess, type ProcessIdentity, signalProcess } from "@sagong/base/real";
-import { supportsTerminals, resizeTerminal } from "../commands/terminal.js";
-import type { ContainerConfig } from "../model/container-config.js";
-import type { AttachRequest, ContainerStreams } from "../model/container-streams.js";
-import { RuntimeError } from "../runtime.js";
-import type { OutputTap } from "./output-pump.js";
+import { supportsTerminals, resizeTerminal } from "../commands/terminal.ts";
+import type { ContainerConfig } from "../model/container-config.ts";
+import type { AttachRequest, ContainerStreams } from "../model/container-streams.ts";
+import { RuntimeError } from "../runtime.ts";
+import type { OutputTap } from "./output-pump.ts";
 
 export interface AttachedContainer {
   readonly folder: string;

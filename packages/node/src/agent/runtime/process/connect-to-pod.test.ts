@@ -7,8 +7,8 @@ import { realClock } from "@sagong/base/real";
 import { freePort } from "@sagong/base/testing";
 import { eventually, PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-cluster";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { ContainerRuntime } from "../runtime.js";
-import { openProcessRuntime } from "./process-runtime.js";
+import type { ContainerRuntime } from "../runtime.ts";
+import { openProcessRuntime } from "./process-runtime.ts";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

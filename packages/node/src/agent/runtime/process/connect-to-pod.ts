@@ -6,10 +6,10 @@
  */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
-import { connectError } from "../dial-error.js";
-import type { PodSandbox } from "../model/pod-sandbox.js";
-import type { PortOwner } from "../model/port-holders.js";
-import type { ContainerRuntime } from "../runtime.js";
+import { connectError } from "../dial-error.ts";
+import type { PodSandbox } from "../model/pod-sandbox.ts";
+import type { PortOwner } from "../model/port-holders.ts";
+import type { ContainerRuntime } from "../runtime.ts";
 
 export interface PodPort {
   readonly sandbox: PodSandbox;

@@ -7,13 +7,13 @@ import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { eventually, PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-cluster";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { readCgroupFacts } from "../cgroups/find-cgroups.js";
-import { PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
-import type { ContainerConfig } from "../model/container-config.js";
-import type { ContainerState } from "../model/container-state.js";
-import type { ResourceLimits } from "../model/resource-limits.js";
-import type { ContainerRuntime } from "../runtime.js";
-import { openProcessRuntime } from "./process-runtime.js";
+import { readCgroupFacts } from "../cgroups/find-cgroups.ts";
+import { PodCgroups, readGroup } from "../cgroups/pod-cgroups.ts";
+import type { ContainerConfig } from "../model/container-config.ts";
+import type { ContainerState } from "../model/container-state.ts";
+import type { ResourceLimits } from "../model/resource-limits.ts";
+import type { ContainerRuntime } from "../runtime.ts";
+import { openProcessRuntime } from "./process-runtime.ts";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

@@ -9,9 +9,9 @@
  */
 import { existsSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { findDescendants, listPids, readProc, readProcLink } from "../proc-files.js";
-import { CONTAINER_NAME } from "./container-wrapper.js";
-import { programName } from "./program-name.js";
+import { findDescendants, listPids, readProc, readProcLink } from "../proc-files.ts";
+import { CONTAINER_NAME } from "./container-wrapper.ts";
+import { programName } from "./program-name.ts";
 
 interface Process {
   readonly pid: number;

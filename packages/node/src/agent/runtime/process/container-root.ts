@@ -5,9 +5,9 @@
  */
 import { existsSync, lstatSync, readlinkSync, realpathSync, statSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { makePublicFolder } from "../../folder-access.js";
-import type { ContainerConfig, Mount } from "../model/container-config.js";
-import { RuntimeError } from "../runtime.js";
+import { makePublicFolder } from "../../folder-access.ts";
+import type { ContainerConfig, Mount } from "../model/container-config.ts";
+import { RuntimeError } from "../runtime.ts";
 
 /** Creates the root folder and its links. Throws `RuntimeError` if another file is at the path of a mount. */
 export function linkMounts(root: string, mounts: readonly Mount[]): void {

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import { CONTAINER_WRAPPER } from "./container-wrapper.js";
+import { CONTAINER_WRAPPER } from "./container-wrapper.ts";
 
 const PROCESSES = 30;
 const AT_ONCE = 10;

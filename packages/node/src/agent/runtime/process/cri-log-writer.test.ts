@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { VirtualClock } from "@sagong/base";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { CriLogWriter } from "./cri-log-writer.js";
+import { CriLogWriter } from "./cri-log-writer.ts";
 
 let dir: string;
 let errors: unknown[];

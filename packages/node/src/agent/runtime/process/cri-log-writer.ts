@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 import type { Clock } from "@sagong/base";
-import { LOG_BYTES_MAX, LOG_FILES_MAX, renameLogs } from "../records/rotate-log.js";
+import { LOG_BYTES_MAX, LOG_FILES_MAX, renameLogs } from "../records/rotate-log.ts";
 
 export type LogStreamName = "stdout" | "stderr";
 

@@ -2,7 +2,7 @@
 import { basename, dirname } from "node:path";
 import { type Clock, delay, type Logger } from "@sagong/base";
 import { identifyProcess, isSameProcess, signalProcess } from "@sagong/base/real";
-import { findWrappers } from "./container-processes.js";
+import { findWrappers } from "./container-processes.ts";
 
 /** Grace period for stray containers: the kubelet's minimum. */
 const STRAY_GRACE_MS = 2_000;

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { findExecutable, isExecutable } from "@sagong/base/real";
-import type { ContainerConfig } from "../model/container-config.js";
-import { RuntimeError } from "../runtime.js";
+import type { ContainerConfig } from "../model/container-config.ts";
+import { RuntimeError } from "../runtime.ts";
 
 interface ProgramSearch {
   readonly config: Pick<ContainerConfig, "env">;

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { realClock } from "@sagong/base/real";
 import { beforeEach, expect, it, vi } from "vitest";
-import { CONTAINER_WRAPPER } from "./container-wrapper.js";
-import { OutputPump, type OutputPumpOptions, recoverOutput } from "./output-pump.js";
+import { CONTAINER_WRAPPER } from "./container-wrapper.ts";
+import { OutputPump, type OutputPumpOptions, recoverOutput } from "./output-pump.ts";
 
 let options: OutputPumpOptions;
 

@@ -18,7 +18,7 @@ import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { type Clock, hasCode, type Timer } from "@sagong/base";
 import { pollPipeEnd, waitForDrain } from "@sagong/base/real";
-import { CriLogWriter, type LogStreamName } from "./cri-log-writer.js";
+import { CriLogWriter, type LogStreamName } from "./cri-log-writer.ts";
 
 export interface OutputPumpOptions {
   readonly folder: string;

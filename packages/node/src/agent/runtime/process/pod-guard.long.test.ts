@@ -6,12 +6,12 @@ import { seededRandom, silentLogger } from "@sagong/base";
 import { randomSeed, realClock } from "@sagong/base/real";
 import { PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { ContainerConfig } from "../model/container-config.js";
-import type { ContainerRuntime } from "../runtime.js";
-import { POD_USER } from "./pod-user.js";
-import { openProcessRuntime } from "./process-runtime.js";
-import { hostSecrets } from "./view/host-secrets.js";
-import { canOverrideFiles } from "./view/own-files.js";
+import type { ContainerConfig } from "../model/container-config.ts";
+import type { ContainerRuntime } from "../runtime.ts";
+import { POD_USER } from "./pod-user.ts";
+import { openProcessRuntime } from "./process-runtime.ts";
+import { hostSecrets } from "./view/host-secrets.ts";
+import { canOverrideFiles } from "./view/own-files.ts";
 
 const isAble = process.getuid?.() === 0 && canOverrideFiles();
 const title = `containers without a requested user${isAble ? "" : " (skipped: needs root)"}`;

@@ -5,8 +5,8 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { ContainerConfig } from "../model/container-config.js";
-import type { ProcessUser } from "../model/container-state.js";
+import type { ContainerConfig } from "../model/container-config.ts";
+import type { ProcessUser } from "../model/container-state.ts";
 import {
   needsRoot,
   POD_USER,
@@ -15,9 +15,9 @@ import {
   type PodUserContext,
   chownVolumes,
   writePasswd,
-} from "./pod-user.js";
-import { type HostSecrets, visibleInHome } from "./view/host-secrets.js";
-import type { HiddenFiles } from "./view/own-files.js";
+} from "./pod-user.ts";
+import { type HostSecrets, visibleInHome } from "./view/host-secrets.ts";
+import type { HiddenFiles } from "./view/own-files.ts";
 
 export interface PodGuardOptions {
   readonly secrets: HostSecrets;

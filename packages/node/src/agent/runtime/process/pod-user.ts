@@ -7,9 +7,9 @@
  */
 import { lchownSync, lstatSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { mayPodsEnter, PODS_GROUP } from "../../folder-access.js";
-import type { ContainerConfig, Mount } from "../model/container-config.js";
-import type { ProcessUser } from "../model/container-state.js";
+import { mayPodsEnter, PODS_GROUP } from "../../folder-access.ts";
+import type { ContainerConfig, Mount } from "../model/container-config.ts";
+import type { ProcessUser } from "../model/container-state.ts";
 
 /** Id of the shared user. The ids just below this one are used for the groups of single pods. */
 export const POD_USER: number = PODS_GROUP;

@@ -11,28 +11,28 @@ import { promisify } from "node:util";
 import { MESSAGE_PARTS } from "@sagong/api";
 import { type Clock, delay, errorText, type Logger } from "@sagong/base";
 import { isSameProcess, removeTreeSync, signalProcess } from "@sagong/base/real";
-import { readGroup } from "../cgroups/pod-cgroups.js";
+import { readGroup } from "../cgroups/pod-cgroups.ts";
 import {
   type ContainerEnd,
   toContainerEnd,
   LocalContainer,
   START_INTERRUPTED,
   STOPPED_BEFORE_START,
-} from "../local-container.js";
+} from "../local-container.ts";
 import {
   type ContainerState,
   type ProcessUser,
   START_ERROR,
   START_ERROR_CODE,
-} from "../model/container-state.js";
-import type { AttachRequest, ContainerStreams } from "../model/container-streams.js";
-import { type ContainerRecord, phaseOf, readRecord, stateOf } from "../records/container-record.js";
-import { RuntimeError } from "../runtime.js";
-import { attachContainer } from "./attach-container.js";
-import { CONTAINER_NAME, CONTAINER_WRAPPER } from "./container-wrapper.js";
-import { OutputPump, type OutputPumpOptions, recoverOutput } from "./output-pump.js";
-import { toShellVariables } from "./shell-variables.js";
-import { WrapperFiles, type WrapperProcesses } from "./wrapper-files.js";
+} from "../model/container-state.ts";
+import type { AttachRequest, ContainerStreams } from "../model/container-streams.ts";
+import { type ContainerRecord, phaseOf, readRecord, stateOf } from "../records/container-record.ts";
+import { RuntimeError } from "../runtime.ts";
+import { attachContainer } from "./attach-container.ts";
+import { CONTAINER_NAME, CONTAINER_WRAPPER } from "./container-wrapper.ts";
+import { OutputPump, type OutputPumpOptions, recoverOutput } from "./output-pump.ts";
+import { toShellVariables } from "./shell-variables.ts";
+import { WrapperFiles, type WrapperProcesses } from "./wrapper-files.ts";
 
 interface ProcessRecord extends ContainerRecord, Partial<WrapperProcesses> {}
 

@@ -4,10 +4,10 @@ import { seededRandom, silentLogger } from "@sagong/base";
 import { identifyProcess, realClock } from "@sagong/base/real";
 import { eventually, PROCESS_TEST_TIMEOUT_MS, processesIn } from "@sagong/fixtures/agent-cluster";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { ContainerConfig } from "../model/container-config.js";
-import type { ContainerState } from "../model/container-state.js";
-import type { ContainerRuntime } from "../runtime.js";
-import { openProcessRuntime } from "./process-runtime.js";
+import type { ContainerConfig } from "../model/container-config.ts";
+import type { ContainerState } from "../model/container-state.ts";
+import type { ContainerRuntime } from "../runtime.ts";
+import { openProcessRuntime } from "./process-runtime.ts";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

@@ -16,35 +16,35 @@ import { chownSync, mkdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { ACCOUNT_FOLDER } from "@sagong/api";
 import { errorText } from "@sagong/base";
-import { makeTraversable, PODS_GROUP } from "../../folder-access.js";
-import { readCgroupFacts } from "../cgroups/find-cgroups.js";
-import { addContainerGroup, PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
-import { startExec } from "../commands/exec-process.js";
-import { runCommand } from "../commands/run-command.js";
+import { makeTraversable, PODS_GROUP } from "../../folder-access.ts";
+import { readCgroupFacts } from "../cgroups/find-cgroups.ts";
+import { addContainerGroup, PodCgroups, readGroup } from "../cgroups/pod-cgroups.ts";
+import { startExec } from "../commands/exec-process.ts";
+import { runCommand } from "../commands/run-command.ts";
 import {
   supportsTerminals,
   NO_TERMINAL,
   wrapInTerminal,
   terminalEnvironment,
-} from "../commands/terminal.js";
-import { newRuntimeId } from "../container-table.js";
-import { LocalRuntime, type LocalRuntimeDependencies } from "../local-runtime.js";
-import type { ContainerConfig } from "../model/container-config.js";
-import type { ContainerUsage, ProcessUser } from "../model/container-state.js";
-import type { ExecRequest, ExecResult, RemoteProcess } from "../model/container-streams.js";
-import type { PodSandboxConfig } from "../model/pod-sandbox.js";
-import { podInterfaces } from "../network-stats.js";
-import { openPodNetwork, type PodNetworkOptions } from "../network/open-network.js";
-import type { PodNetwork } from "../network/pod-network.js";
-import { type ContainerRuntime, RuntimeError, type RuntimeFeatures } from "../runtime.js";
-import { resolvConfOf } from "../sandboxes/resolv-file.js";
-import { linkMounts, workingDirOf } from "./container-root.js";
-import { killOrphanedContainers } from "./end-strays.js";
-import { isProgram, requireProgram } from "./find-program.js";
-import { PodGuard } from "./pod-guard.js";
-import { POD_USER } from "./pod-user.js";
-import { ProcessContainer, type ProcessContainerDependencies } from "./process-container.js";
-import { hasProcessUsage, usageOf } from "./process-usage.js";
+} from "../commands/terminal.ts";
+import { newRuntimeId } from "../container-table.ts";
+import { LocalRuntime, type LocalRuntimeDependencies } from "../local-runtime.ts";
+import type { ContainerConfig } from "../model/container-config.ts";
+import type { ContainerUsage, ProcessUser } from "../model/container-state.ts";
+import type { ExecRequest, ExecResult, RemoteProcess } from "../model/container-streams.ts";
+import type { PodSandboxConfig } from "../model/pod-sandbox.ts";
+import { podInterfaces } from "../network-stats.ts";
+import { openPodNetwork, type PodNetworkOptions } from "../network/open-network.ts";
+import type { PodNetwork } from "../network/pod-network.ts";
+import { type ContainerRuntime, RuntimeError, type RuntimeFeatures } from "../runtime.ts";
+import { resolvConfOf } from "../sandboxes/resolv-file.ts";
+import { linkMounts, workingDirOf } from "./container-root.ts";
+import { killOrphanedContainers } from "./end-strays.ts";
+import { isProgram, requireProgram } from "./find-program.ts";
+import { PodGuard } from "./pod-guard.ts";
+import { POD_USER } from "./pod-user.ts";
+import { ProcessContainer, type ProcessContainerDependencies } from "./process-container.ts";
+import { hasProcessUsage, usageOf } from "./process-usage.ts";
 import {
   appliesDroppedCapabilities,
   wrapAsUser,
@@ -53,11 +53,11 @@ import {
   refuseUserNames,
   readUserContext,
   withoutNewPrivileges,
-} from "./process-user.js";
-import { withRestoredVariables } from "./shell-variables.js";
-import type { HostSecrets } from "./view/host-secrets.js";
-import { planMountAccess } from "./view/mount-access.js";
-import { canOverrideFiles, withFileOverrides } from "./view/own-files.js";
+} from "./process-user.ts";
+import { withRestoredVariables } from "./shell-variables.ts";
+import type { HostSecrets } from "./view/host-secrets.ts";
+import { planMountAccess } from "./view/mount-access.ts";
+import { canOverrideFiles, withFileOverrides } from "./view/own-files.ts";
 
 export interface ProcessRuntimeOptions {
   readonly rootDir: string;

@@ -1,7 +1,7 @@
 import { seededRandom, silentLogger } from "@sagong/base";
 import { randomSeed, realClock } from "@sagong/base/real";
 import { runtimeSuite } from "@sagong/fixtures/runtime-suite";
-import { openProcessRuntime } from "./process-runtime.js";
+import { openProcessRuntime } from "./process-runtime.ts";
 
 runtimeSuite("ProcessRuntime", {
   open: (rootDir) =>

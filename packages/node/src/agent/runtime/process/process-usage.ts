@@ -3,7 +3,7 @@
  * systems.
  */
 import { existsSync } from "node:fs";
-import { findDescendants, readProc, readProcBytes } from "../proc-files.js";
+import { findDescendants, readProc, readProcBytes } from "../proc-files.ts";
 
 export interface ProcessUsage {
   /**

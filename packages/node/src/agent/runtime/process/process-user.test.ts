@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { PODS_GROUP } from "../../folder-access.js";
-import type { ContainerUser } from "../model/container-config.js";
-import { wrapAsUser, processUser } from "./process-user.js";
+import { PODS_GROUP } from "../../folder-access.ts";
+import type { ContainerUser } from "../model/container-config.ts";
+import { wrapAsUser, processUser } from "./process-user.ts";
 
 const PASSWD = "root:x:0:0:root:/root:/bin/sh\nwww-data:x:33:34:www:/var/www:/bin/false\n";
 const asRoot = { ownUid: 0, ownGid: 0, podGroup: 7, passwd: PASSWD };

@@ -4,13 +4,13 @@
  * as a different user than the spec says.
  */
 import { existsSync, readFileSync } from "node:fs";
-import { CAPABILITIES, shortName } from "../capability-names.js";
-import { asHostUser } from "../host-user.js";
-import type { ContainerSecurity, ContainerUser } from "../model/container-config.js";
-import type { ProcessUser } from "../model/container-state.js";
-import { readOwnCapabilities } from "../proc-files.js";
-import { configError } from "../runtime.js";
-import { POD_USER, podGroups } from "./pod-user.js";
+import { CAPABILITIES, shortName } from "../capability-names.ts";
+import { asHostUser } from "../host-user.ts";
+import type { ContainerSecurity, ContainerUser } from "../model/container-config.ts";
+import type { ProcessUser } from "../model/container-state.ts";
+import { readOwnCapabilities } from "../proc-files.ts";
+import { configError } from "../runtime.ts";
+import { POD_USER, podGroups } from "./pod-user.ts";
 
 export interface ProcessUserContext {
   /** User id of the agent. */

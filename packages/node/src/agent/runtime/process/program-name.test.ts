@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { programName } from "./program-name.js";
+import { programName } from "./program-name.ts";
 
 it.each([
   ["nginx", "nginx: master process", "nginx"],

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
-import { withRestoredVariables, toShellVariables } from "./shell-variables.js";
+import { withRestoredVariables, toShellVariables } from "./shell-variables.ts";
 
 it("variables with any name pass through two shells, and no helper variable leaks", () => {
   const variables = {

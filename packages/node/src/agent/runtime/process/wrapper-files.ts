@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, delay, hasCode } from "@sagong/base";
 import { identifyProcess, type ProcessIdentity } from "@sagong/base/real";
-import { ifExistsSync } from "../../../if-exists.js";
+import { ifExistsSync } from "../../../if-exists.ts";
 
 export interface WrapperProcesses {
   readonly wrapper: ProcessIdentity | undefined;

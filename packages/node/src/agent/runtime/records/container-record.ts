@@ -3,9 +3,9 @@
  * container.
  */
 import { join } from "node:path";
-import { readRecordFile, writeRecordFile } from "../../record-file.js";
-import type { ContainerConfig } from "../model/container-config.js";
-import type { ContainerState, ProcessUser } from "../model/container-state.js";
+import { readRecordFile, writeRecordFile } from "../../record-file.ts";
+import type { ContainerConfig } from "../model/container-config.ts";
+import type { ContainerState, ProcessUser } from "../model/container-state.ts";
 
 export interface ContainerRecord {
   readonly id: string;

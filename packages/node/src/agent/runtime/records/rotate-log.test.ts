@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { LOG_BYTES_MAX, rotateLog } from "./rotate-log.js";
+import { LOG_BYTES_MAX, rotateLog } from "./rotate-log.ts";
 
 let folder: string;
 let path: string;

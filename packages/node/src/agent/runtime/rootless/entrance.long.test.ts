@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { userNamespacePrefix, whyUserNamespaceUnavailable } from "./entrance.js";
+import { userNamespacePrefix, whyUserNamespaceUnavailable } from "./entrance.ts";
 
 const obstacle = whyUserNamespaceUnavailable();
 const title = `userNamespacePrefix()${obstacle === undefined ? "" : ` (skipped: ${obstacle})`}`;

@@ -11,10 +11,10 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { hasId, homeFolder, IS_LINUX, parseIdMap } from "@sagong/base/real";
-import { canMakeGroups, usesCgroupV2 } from "../cgroups/find-cgroups.js";
-import { HOST_USER } from "../host-user.js";
-import { findMissingHostRequirement, overlayProbeCommand } from "../oci/requirements.js";
-import { listPids, readProc, readProcLink } from "../proc-files.js";
+import { canMakeGroups, usesCgroupV2 } from "../cgroups/find-cgroups.ts";
+import { HOST_USER } from "../host-user.ts";
+import { findMissingHostRequirement, overlayProbeCommand } from "../oci/requirements.ts";
+import { listPids, readProc, readProcLink } from "../proc-files.ts";
 
 const UNSHARE = "/usr/bin/unshare";
 const NSENTER = "/usr/bin/nsenter";

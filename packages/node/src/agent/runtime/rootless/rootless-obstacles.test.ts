@@ -3,7 +3,7 @@ import {
   formatProblems,
   type RootlessMachine,
   findRootlessProblems,
-} from "./rootless-obstacles.js";
+} from "./rootless-obstacles.ts";
 
 const USUAL: RootlessMachine = {
   has: () => true,

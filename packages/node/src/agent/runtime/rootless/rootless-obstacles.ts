@@ -5,8 +5,8 @@
 import { spawnSync } from "node:child_process";
 import { accessSync, constants, existsSync, readFileSync } from "node:fs";
 import { findExecutable, installCommand, toolFolders, envWithToolPath } from "@sagong/base/real";
-import { CNI_BIN_DIRS } from "../network/cni-network.js";
-import { hasSubordinateIds } from "./entrance.js";
+import { CNI_BIN_DIRS } from "../network/cni-network.ts";
+import { hasSubordinateIds } from "./entrance.ts";
 
 export interface RootlessProblem {
   /**

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { PodSandbox, PodSandboxConfig } from "../model/pod-sandbox.js";
-import { networkOwner } from "./network-owner.js";
+import type { PodSandbox, PodSandboxConfig } from "../model/pod-sandbox.ts";
+import { networkOwner } from "./network-owner.ts";
 
 function sandbox(config: Partial<PodSandboxConfig>, more: Partial<PodSandbox> = {}): PodSandbox {
   const usual = { namespace: "shop", name: "p", uid: "u", logDirectory: "/logs" };

@@ -1,7 +1,7 @@
 /** Finds the sandbox whose network a pod's containers use. Pure. */
 import { JOIN_NETWORK, OFFER_NETWORK } from "@sagong/api/extensions";
-import type { PodSandbox } from "../model/pod-sandbox.js";
-import { RuntimeError } from "../runtime.js";
+import type { PodSandbox } from "../model/pod-sandbox.ts";
+import { RuntimeError } from "../runtime.ts";
 
 /**
  * A pod can only join a network that another pod in its namespace offers, never the machine's

@@ -6,15 +6,15 @@ import { mkdirSync, readdirSync } from "node:fs";
 import type { Duplex } from "node:stream";
 import { type Clock, KeyMutex } from "@sagong/base";
 import { readIdMaps, removeTreeSync } from "@sagong/base/real";
-import { readRecordFile, writeRecordFile } from "../../record-file.js";
-import { type PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
-import type { PodSandbox, PodSandboxConfig } from "../model/pod-sandbox.js";
-import type { PodNetwork, SandboxNetworkRequest } from "../network/pod-network.js";
-import { type PodAdmission, RuntimeError } from "../runtime.js";
-import { writeHostnameFile } from "./hostname-file.js";
-import { networkOwner } from "./network-owner.js";
-import { writeResolvConf } from "./resolv-file.js";
-import { openUserNamespace, removeUserNamespace } from "./user-namespace.js";
+import { readRecordFile, writeRecordFile } from "../../record-file.ts";
+import { type PodCgroups, readGroup } from "../cgroups/pod-cgroups.ts";
+import type { PodSandbox, PodSandboxConfig } from "../model/pod-sandbox.ts";
+import type { PodNetwork, SandboxNetworkRequest } from "../network/pod-network.ts";
+import { type PodAdmission, RuntimeError } from "../runtime.ts";
+import { writeHostnameFile } from "./hostname-file.ts";
+import { networkOwner } from "./network-owner.ts";
+import { writeResolvConf } from "./resolv-file.ts";
+import { openUserNamespace, removeUserNamespace } from "./user-namespace.ts";
 
 export interface SandboxDependencies {
   readonly clock: Clock;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseResolvConf, resolvConfText } from "./resolv-conf.js";
+import { parseResolvConf, resolvConfText } from "./resolv-conf.ts";
 
 it("parses common resolv.conf files, with any line endings", () => {
   const text =

@@ -1,5 +1,5 @@
 /** Reads and writes the format of resolv.conf(5). */
-import type { DnsConfig } from "../model/pod-sandbox.js";
+import type { DnsConfig } from "../model/pod-sandbox.ts";
 
 /** Only the last `search` and `options` lines count, as in resolvers. */
 export function parseResolvConf(text: string): DnsConfig {

@@ -1,8 +1,8 @@
 /** A pod's own /etc/resolv.conf, stored in its sandbox's folder. */
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { DnsConfig } from "../model/pod-sandbox.js";
-import { resolvConfText } from "./resolv-conf.js";
+import type { DnsConfig } from "../model/pod-sandbox.ts";
+import { resolvConfText } from "./resolv-conf.ts";
 
 const RESOLV_CONF = "resolv.conf";
 

@@ -4,12 +4,12 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { IdRange } from "../model/pod-sandbox.js";
+import type { IdRange } from "../model/pod-sandbox.ts";
 import {
   isNamespace,
   createPersistentNamespace,
   removeNamespace,
-} from "../network/keep-namespace.js";
+} from "../network/keep-namespace.ts";
 
 /** Accessible to everybody, because a pod's own users must pass through it to reach their mounts. */
 const FOLDER = "/run/sagong-users";

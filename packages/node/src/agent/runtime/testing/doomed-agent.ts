@@ -6,10 +6,10 @@
 import { join } from "node:path";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { randomSeed, realClock } from "@sagong/base/real";
-import { LoopbackNetwork } from "../network/loopback-network.js";
-import { openOciRuntime } from "../oci/oci-runtime.js";
-import { openProcessRuntime } from "../process/process-runtime.js";
-import type { KilledAgentOptions } from "./kill-agent.js";
+import { LoopbackNetwork } from "../network/loopback-network.ts";
+import { openOciRuntime } from "../oci/oci-runtime.ts";
+import { openProcessRuntime } from "../process/process-runtime.ts";
+import type { KilledAgentOptions } from "./kill-agent.ts";
 
 const [, , text = ""] = process.argv;
 const { rootDir, podCidr, images, command } = JSON.parse(text) as KilledAgentOptions; // A test has written this JSON.

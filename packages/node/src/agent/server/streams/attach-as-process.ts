@@ -1,8 +1,8 @@
 /** Presents the streams of a container's main process like those of a command, for `kubectl attach`. */
 import type { Container } from "@sagong/api/gen/core-v1";
 import type { Clock } from "@sagong/base";
-import type { RemoteProcess } from "../../runtime/model/container-streams.js";
-import type { ContainerRuntime } from "../../runtime/runtime.js";
+import type { RemoteProcess } from "../../runtime/model/container-streams.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
 
 export interface Attachment {
   readonly id: string;

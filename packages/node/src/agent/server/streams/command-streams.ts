@@ -7,8 +7,8 @@ import { ApiError } from "@sagong/api";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { type Clock, errorText } from "@sagong/base";
 import { waitUntilClosed } from "@sagong/base/real";
-import type { RemoteProcess, TerminalSize } from "../../runtime/model/container-streams.js";
-import { RuntimeError } from "../../runtime/runtime.js";
+import type { RemoteProcess, TerminalSize } from "../../runtime/model/container-streams.ts";
+import { RuntimeError } from "../../runtime/runtime.ts";
 
 export interface CommandStreams {
   readonly stdin: Readable | undefined;

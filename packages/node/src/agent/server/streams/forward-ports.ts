@@ -16,7 +16,7 @@ import {
   TUNNEL_PROTOCOL,
   tunnelThrough,
 } from "@sagong/client/streaming";
-import { RuntimeError } from "../../runtime/runtime.js";
+import { RuntimeError } from "../../runtime/runtime.ts";
 import {
   acceptSpdy,
   acceptWebSocket,
@@ -24,7 +24,7 @@ import {
   isWebSocket,
   UpgradeError,
   type UpgradeRequest,
-} from "./upgrade.js";
+} from "./upgrade.ts";
 
 export interface PortForwardDependencies {
   readonly clock: Clock;

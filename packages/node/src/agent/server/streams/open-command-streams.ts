@@ -14,14 +14,14 @@ import {
   SpdyConnection,
   type RequestedStreams,
 } from "@sagong/client/streaming";
-import type { CommandStreams } from "./command-streams.js";
+import type { CommandStreams } from "./command-streams.ts";
 import {
   acceptSpdy,
   acceptWebSocket,
   chooseProtocol,
   isWebSocket,
   type UpgradeRequest,
-} from "./upgrade.js";
+} from "./upgrade.ts";
 
 export interface OpenCommandStreams extends CommandStreams {
   /** Sends buffered data and closes the connection. */

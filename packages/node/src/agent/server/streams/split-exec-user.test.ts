@@ -1,6 +1,6 @@
 import { EXEC_AS, RESTART_POLICY } from "@sagong/api/extensions";
 import { expect, it } from "vitest";
-import { splitExecUser } from "./split-exec-user.js";
+import { splitExecUser } from "./split-exec-user.ts";
 
 const WORDS = [`${EXEC_AS}root`, "id"];
 const metadata = { annotations: { [RESTART_POLICY]: "no" } };

@@ -1,7 +1,7 @@
 import { EXEC_AS, restartPolicyOf } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import type { ExecRequest } from "../../runtime/model/container-streams.js";
-import { UpgradeError } from "./upgrade.js";
+import type { ExecRequest } from "../../runtime/model/container-streams.ts";
+import { UpgradeError } from "./upgrade.ts";
 
 /**
  * Separates the user of `exec --user` from the command. Admission policies rely on the fields of a

@@ -7,9 +7,9 @@ import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
-import type { RemoteProcess } from "../../runtime/model/container-streams.js";
-import type { ContainerRuntime } from "../../runtime/runtime.js";
-import { StreamServer } from "./stream-server.js";
+import type { RemoteProcess } from "../../runtime/model/container-streams.ts";
+import type { ContainerRuntime } from "../../runtime/runtime.ts";
+import { StreamServer } from "./stream-server.ts";
 
 /** Connects to a port of the pod. Tests may replace it. */
 let connectToPod: (port: number) => Promise<Duplex>;

@@ -14,15 +14,15 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { waitUntilClosed } from "@sagong/base/real";
 import type { RequestedStreams } from "@sagong/client/streaming";
-import { findPod, type PodLookup, type PodRequest } from "../../find-pod.js";
-import type { ContainerState } from "../../runtime/model/container-state.js";
-import type { PodSandbox } from "../../runtime/model/pod-sandbox.js";
-import { attachAsProcess } from "./attach-as-process.js";
-import { serveCommand } from "./command-streams.js";
-import { forwardPorts } from "./forward-ports.js";
-import { openCommandStreams } from "./open-command-streams.js";
-import { splitExecUser } from "./split-exec-user.js";
-import { refuse, UpgradeError, type UpgradeRequest } from "./upgrade.js";
+import { findPod, type PodLookup, type PodRequest } from "../../find-pod.ts";
+import type { ContainerState } from "../../runtime/model/container-state.ts";
+import type { PodSandbox } from "../../runtime/model/pod-sandbox.ts";
+import { attachAsProcess } from "./attach-as-process.ts";
+import { serveCommand } from "./command-streams.ts";
+import { forwardPorts } from "./forward-ports.ts";
+import { openCommandStreams } from "./open-command-streams.ts";
+import { splitExecUser } from "./split-exec-user.ts";
+import { refuse, UpgradeError, type UpgradeRequest } from "./upgrade.ts";
 
 export interface StreamServerDependencies extends PodLookup {
   readonly clock: Clock;

@@ -1,8 +1,8 @@
 /** Client of a storage driver on this node, which listens on a socket. */
 import { NodeService } from "@sagong/api/gen/grpc/csi";
 import { type Channel, type MethodDescriptor, RpcError, StatusCode } from "@sagong/rpc";
-import { VolumeError } from "../../pod/volumes/volume-context.js";
-import { pluginChannel } from "../../runtime/plugin-channel.js";
+import { VolumeError } from "../../pod/volumes/volume-context.ts";
+import { pluginChannel } from "../../runtime/plugin-channel.ts";
 
 /** Timeout of one call, as in the kubelet. */
 const CALL_MS = 120_000;

@@ -8,8 +8,8 @@ import type { PluginInfo } from "@sagong/api/gen/grpc/plugin-registration";
 import type { CSINode, CSINodeDriver } from "@sagong/api/gen/storage-v1";
 import { type Clock, errorText, KeyMutex, type Logger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import { VolumeError } from "../../pod/volumes/volume-context.js";
-import { CsiDriver } from "./csi-driver.js";
+import { VolumeError } from "../../pod/volumes/volume-context.ts";
+import { CsiDriver } from "./csi-driver.ts";
 
 export interface CsiDriversDependencies {
   readonly client: ObjectClient;

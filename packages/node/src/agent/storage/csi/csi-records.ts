@@ -3,7 +3,7 @@
  * restart, the agent can unmount volumes that are no longer used. Each entry is written before the
  * driver is called, so that no volume is missed.
  */
-import { readRecordFile, writeRecordFile } from "../../record-file.js";
+import { readRecordFile, writeRecordFile } from "../../record-file.ts";
 
 export interface CsiRecord {
   readonly driver: string;

@@ -30,13 +30,13 @@ import {
   isAttachable,
   uniqueVolumeName as recordKey,
 } from "@sagong/client/controller";
-import { applyFsGroup } from "../../pod/volumes/fs-group.js";
-import { type PublishRequest, VolumeError } from "../../pod/volumes/volume-context.js";
-import { isMounted } from "../../runtime/mounts.js";
-import type { ClaimUsage } from "../../stats/claim-usage.js";
-import type { CsiDriver } from "./csi-driver.js";
-import type { CsiDrivers } from "./csi-drivers.js";
-import { type CsiRecord, CsiRecords } from "./csi-records.js";
+import { applyFsGroup } from "../../pod/volumes/fs-group.ts";
+import { type PublishRequest, VolumeError } from "../../pod/volumes/volume-context.ts";
+import { isMounted } from "../../runtime/mounts.ts";
+import type { ClaimUsage } from "../../stats/claim-usage.ts";
+import type { CsiDriver } from "./csi-driver.ts";
+import type { CsiDrivers } from "./csi-drivers.ts";
+import { type CsiRecord, CsiRecords } from "./csi-records.ts";
 
 export interface CsiVolumesDependencies {
   readonly client: ObjectClient;

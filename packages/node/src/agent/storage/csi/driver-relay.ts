@@ -7,8 +7,8 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { ControllerService } from "@sagong/api/gen/grpc/csi";
 import { readStream } from "@sagong/base/real";
 import { type MethodDescriptor, RpcError, StatusCode } from "@sagong/rpc";
-import { VolumeError } from "../../pod/volumes/volume-context.js";
-import type { CsiDrivers } from "./csi-drivers.js";
+import { VolumeError } from "../../pod/volumes/volume-context.ts";
+import type { CsiDrivers } from "./csi-drivers.ts";
 
 /** Maximum message size, as in gRPC servers. */
 export const MAX_MESSAGE_BYTES: number = 4 * 1024 * 1024;

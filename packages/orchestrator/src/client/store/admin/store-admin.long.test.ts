@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { startStore, type Store } from "../../../store.js";
-import { connectStore, EtcdError, type StoreClient } from "../../index.js";
+import { startStore, type Store } from "../../../store.ts";
+import { connectStore, EtcdError, type StoreClient } from "../../index.ts";
 
 let server: Store;
 let store: StoreClient;

@@ -18,8 +18,8 @@ import {
   MoveLeaderRequest,
   type EtcdClient,
 } from "@sagong/kv/client";
-import type { CallOptions } from "../call-options.js";
-import { StoreUsers, type Users } from "./users.js";
+import type { CallOptions } from "../call-options.ts";
+import { StoreUsers, type Users } from "./users.ts";
 
 /** A member of the store. */
 export interface Member {

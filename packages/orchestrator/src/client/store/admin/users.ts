@@ -24,8 +24,8 @@ import {
   PermissionType,
   type EtcdClient,
 } from "@sagong/kv/client";
-import { checkString } from "../../../known-options.js";
-import { boundsOf, type KeyRange } from "../key-range.js";
+import { checkString } from "../../../known-options.ts";
+import { boundsOf, type KeyRange } from "../key-range.ts";
 
 /** Kind of access that a role has to keys. */
 export type Access = "read" | "write" | "readwrite";

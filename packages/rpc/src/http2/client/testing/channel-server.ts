@@ -8,10 +8,10 @@ import {
   type ServerHttp2Stream,
 } from "node:http2";
 import { type AddressInfo, createServer as createTcpServer, type Socket } from "node:net";
-import type { Channel } from "../../../channel.js";
-import { HealthCheckRequest, HealthCheckResponse, HealthService } from "../../../gen/health.js";
-import { prefixMessage } from "../../grpc/message-writer.js";
-import { type ChannelDependencies, createHttp2Channel } from "../http2-channel.js";
+import type { Channel } from "../../../channel.ts";
+import { HealthCheckRequest, HealthCheckResponse, HealthService } from "../../../gen/health.ts";
+import { prefixMessage } from "../../grpc/message-writer.ts";
+import { type ChannelDependencies, createHttp2Channel } from "../http2-channel.ts";
 
 export const check: typeof HealthService.methods.check = HealthService.methods.check;
 export const watch: typeof HealthService.methods.watch = HealthService.methods.watch;

@@ -11,9 +11,9 @@ import { join } from "node:path";
 import { Duplex, Readable, Writable } from "node:stream";
 import { delay } from "@sagong/base";
 import { IS_LINUX, realClock, removeTreeSync } from "@sagong/base/real";
-import type { CgroupFacts } from "../../cgroups/find-cgroups.js";
-import type { StreamDialler } from "../streaming-client.js";
-import { TEST_IMAGE, writeTestImages } from "./test-images.js";
+import type { CgroupFacts } from "../../cgroups/find-cgroups.ts";
+import type { StreamDialler } from "../streaming-client.ts";
+import { TEST_IMAGE, writeTestImages } from "./test-images.ts";
 
 export interface TestContainerd {
   readonly endpoint: string;

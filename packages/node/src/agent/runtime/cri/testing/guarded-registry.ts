@@ -7,11 +7,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock, removeTreeSync } from "@sagong/base/real";
-import { buildImage } from "../../../../images/archive/build-image.js";
-import { pushImage } from "../../../../images/push/push-image.js";
-import { type RunningRegistry, startRegistry } from "../../../../images/registry/start-registry.js";
-import { ImageStore } from "../../../../images/store/image-store.js";
-import type { TestContainerd } from "./containerd.js";
+import { buildImage } from "../../../../images/archive/build-image.ts";
+import { pushImage } from "../../../../images/push/push-image.ts";
+import { type RunningRegistry, startRegistry } from "../../../../images/registry/start-registry.ts";
+import { ImageStore } from "../../../../images/store/image-store.ts";
+import type { TestContainerd } from "./containerd.ts";
 
 export interface AuthenticatedRegistry {
   /** Image name for a pod's spec. */

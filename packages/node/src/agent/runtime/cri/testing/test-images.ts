@@ -8,10 +8,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { realClock, removeTreeSync } from "@sagong/base/real";
-import { buildImage } from "../../../../images/archive/build-image.js";
-import { saveArchive } from "../../../../images/archive/save-archive.js";
-import { ImageStore } from "../../../../images/store/image-store.js";
-import type { NamedImage } from "../../../../images/store/name-index.js";
+import { buildImage } from "../../../../images/archive/build-image.ts";
+import { saveArchive } from "../../../../images/archive/save-archive.ts";
+import { ImageStore } from "../../../../images/store/image-store.ts";
+import type { NamedImage } from "../../../../images/store/name-index.ts";
 
 /** Image name. Its default command sleeps, so it also serves as sandbox image. */
 export const TEST_IMAGE = "localhost/sagong/busybox:1";

@@ -1,7 +1,7 @@
 /** An image without files, for the agent's own containers. They get their program from mounts. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import type { PreparedImage } from "./oci-images.js";
+import type { PreparedImage } from "./oci-images.ts";
 
 /** The image's id. No pod can refer to this image, because all other image ids are digests. */
 export const EMPTY_IMAGE = "empty";

@@ -1,6 +1,6 @@
 /** Reads HEALTHCHECK and SHELL from the configuration of an image. Invalid values count as missing. Pure. */
-import type { ImageConfig } from "../../../../images/format/manifest.js";
-import type { RuntimeImage } from "../../image-service.js";
+import type { ImageConfig } from "../../../../images/format/manifest.ts";
+import type { RuntimeImage } from "../../image-service.ts";
 
 const NS_PER_MS = 1_000_000;
 

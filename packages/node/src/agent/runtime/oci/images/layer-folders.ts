@@ -5,9 +5,9 @@
 import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { removeTree } from "@sagong/base/real";
-import { digestOf } from "../../../../images/format/digest.js";
-import type { ImageStore, OpenedImage } from "../../../../images/store/image-store.js";
-import { unpackForOverlay } from "../../../../images/unpack/unpack-image.js";
+import { digestOf } from "../../../../images/format/digest.ts";
+import type { ImageStore, OpenedImage } from "../../../../images/store/image-store.ts";
+import { unpackForOverlay } from "../../../../images/unpack/unpack-image.ts";
 
 export class LayerFolders {
   readonly #dir: string;

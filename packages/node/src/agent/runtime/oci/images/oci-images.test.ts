@@ -6,10 +6,10 @@ import { join } from "node:path";
 import { seededRandom, VirtualClock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { buildImage } from "../../../../images/archive/build-image.js";
-import { BlobFolder } from "../../../../images/store/blob-folder.js";
-import { ImageStore } from "../../../../images/store/image-store.js";
-import { OciImages } from "./oci-images.js";
+import { buildImage } from "../../../../images/archive/build-image.ts";
+import { BlobFolder } from "../../../../images/store/blob-folder.ts";
+import { ImageStore } from "../../../../images/store/image-store.ts";
+import { OciImages } from "./oci-images.ts";
 
 it.each([
   ["does not answer", () => {}, false],

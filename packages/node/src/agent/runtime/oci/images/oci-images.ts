@@ -6,14 +6,14 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, delay, errorText, type Random } from "@sagong/base";
-import { parseImageReference, storedName } from "../../../../images/format/image-reference.js";
-import { hostPlatform } from "../../../../images/format/platform.js";
-import { ImageError } from "../../../../images/image-error.js";
-import type { PullOptions } from "../../../../images/pull/pull-image.js";
-import type { RegistrySettings } from "../../../../images/registry-client/registry-settings.js";
-import { ImageStore, type OpenedImage } from "../../../../images/store/image-store.js";
-import type { NamedImage } from "../../../../images/store/name-index.js";
-import { folderUsage } from "../../folder-usage.js";
+import { parseImageReference, storedName } from "../../../../images/format/image-reference.ts";
+import { hostPlatform } from "../../../../images/format/platform.ts";
+import { ImageError } from "../../../../images/image-error.ts";
+import type { PullOptions } from "../../../../images/pull/pull-image.ts";
+import type { RegistrySettings } from "../../../../images/registry-client/registry-settings.ts";
+import { ImageStore, type OpenedImage } from "../../../../images/store/image-store.ts";
+import type { NamedImage } from "../../../../images/store/name-index.ts";
+import { folderUsage } from "../../folder-usage.ts";
 import type {
   ImageService,
   ImageUsage,
@@ -21,11 +21,11 @@ import type {
   PulledImage,
   PullImageOptions,
   RuntimeImage,
-} from "../../image-service.js";
-import { RuntimeError } from "../../runtime.js";
-import { imageHealthCheck } from "./image-health-check.js";
-import { LayerFolders } from "./layer-folders.js";
-import { pullWithCredentials } from "./try-credentials.js";
+} from "../../image-service.ts";
+import { RuntimeError } from "../../runtime.ts";
+import { imageHealthCheck } from "./image-health-check.ts";
+import { LayerFolders } from "./layer-folders.ts";
+import { pullWithCredentials } from "./try-credentials.ts";
 
 export interface OciImagesOptions {
   readonly storeDir: string;

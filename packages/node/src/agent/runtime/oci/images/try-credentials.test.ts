@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { seededRandom, VirtualClock } from "@sagong/base";
 import { expect, it, onTestFinished } from "vitest";
-import { ImageStore } from "../../../../images/store/image-store.js";
-import { pullWithCredentials } from "./try-credentials.js";
+import { ImageStore } from "../../../../images/store/image-store.ts";
+import { pullWithCredentials } from "./try-credentials.ts";
 
 it("tries the next credentials after any error response from the registry", async () => {
   const asked: string[] = [];

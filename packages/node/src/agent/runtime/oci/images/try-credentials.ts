@@ -1,15 +1,15 @@
 /** Pulls an image with the first credentials that the registry accepts, or anonymously if there are none. */
 import type { Clock, Random } from "@sagong/base";
-import { parseImageReference } from "../../../../images/format/image-reference.js";
-import { ImageError, NoConnectionError } from "../../../../images/image-error.js";
+import { parseImageReference } from "../../../../images/format/image-reference.ts";
+import { ImageError, NoConnectionError } from "../../../../images/image-error.ts";
 import {
   type PulledImage,
   pullImage,
   type PullOptions,
-} from "../../../../images/pull/pull-image.js";
-import type { AuthEntry, DockerConfig } from "../../../../images/registry-client/credentials.js";
-import type { ImageStore } from "../../../../images/store/image-store.js";
-import type { RegistryCredentials } from "../../image-service.js";
+} from "../../../../images/pull/pull-image.ts";
+import type { AuthEntry, DockerConfig } from "../../../../images/registry-client/credentials.ts";
+import type { ImageStore } from "../../../../images/store/image-store.ts";
+import type { RegistryCredentials } from "../../image-service.ts";
 
 export interface PullWithCredentialsOptions extends Omit<PullOptions, "credentials"> {
   readonly credentials: readonly RegistryCredentials[];

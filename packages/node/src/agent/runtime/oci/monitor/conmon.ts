@@ -9,10 +9,10 @@ import { join } from "node:path";
 import type { Writable } from "node:stream";
 import { type Clock, delay } from "@sagong/base";
 import { identifyProcess, isSameProcess, type ProcessIdentity } from "@sagong/base/real";
-import type { TerminalSize } from "../../model/container-streams.js";
-import { RuntimeError } from "../../runtime.js";
-import { findTool, type Runc, startError, TOOL_ENVIRONMENT } from "../runc.js";
-import type { ContainerMonitor, StartedContainer, StartOptions } from "./container-monitor.js";
+import type { TerminalSize } from "../../model/container-streams.ts";
+import { RuntimeError } from "../../runtime.ts";
+import { findTool, type Runc, startError, TOOL_ENVIRONMENT } from "../runc.ts";
+import type { ContainerMonitor, StartedContainer, StartOptions } from "./container-monitor.ts";
 
 export interface ConmonDependencies {
   readonly clock: Clock;

@@ -4,8 +4,8 @@
  */
 import type { Writable } from "node:stream";
 import type { ProcessIdentity } from "@sagong/base/real";
-import type { TerminalSize } from "../../model/container-streams.js";
-import type { NewContainer } from "../runc.js";
+import type { TerminalSize } from "../../model/container-streams.ts";
+import type { NewContainer } from "../runc.ts";
 
 export interface StartOptions extends NewContainer {
   readonly logPath: string;

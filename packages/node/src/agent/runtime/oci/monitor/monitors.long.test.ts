@@ -16,16 +16,16 @@ import { seededRandom, silentLogger } from "@sagong/base";
 import { randomSeed, realClock } from "@sagong/base/real";
 import { eventually, PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-cluster";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
-import { buildImage } from "../../../../images/archive/build-image.js";
-import { ImageStore } from "../../../../images/store/image-store.js";
-import type { ContainerConfig } from "../../model/container-config.js";
-import type { ContainerState } from "../../model/container-state.js";
-import { LoopbackNetwork } from "../../network/loopback-network.js";
-import type { ContainerRuntime } from "../../runtime.js";
-import { emitAgent, runAndKill } from "../../testing/kill-agent.js";
-import { type OciRuntimeOptions, openOciRuntime } from "../oci-runtime.js";
-import { findTool } from "../runc.js";
-import { missingForImages, writeShellRoot } from "../testing/shell-image.js";
+import { buildImage } from "../../../../images/archive/build-image.ts";
+import { ImageStore } from "../../../../images/store/image-store.ts";
+import type { ContainerConfig } from "../../model/container-config.ts";
+import type { ContainerState } from "../../model/container-state.ts";
+import { LoopbackNetwork } from "../../network/loopback-network.ts";
+import type { ContainerRuntime } from "../../runtime.ts";
+import { emitAgent, runAndKill } from "../../testing/kill-agent.ts";
+import { type OciRuntimeOptions, openOciRuntime } from "../oci-runtime.ts";
+import { findTool } from "../runc.ts";
+import { missingForImages, writeShellRoot } from "../testing/shell-image.ts";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

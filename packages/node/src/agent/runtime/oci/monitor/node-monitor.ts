@@ -14,11 +14,11 @@ import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { hasCode } from "@sagong/base";
 import { identifyProcess, isSameProcess, type ProcessIdentity } from "@sagong/base/real";
-import type { TerminalSize } from "../../model/container-streams.js";
-import { RuntimeError } from "../../runtime.js";
-import { findTool, type Runc, startError, TOOL_ENVIRONMENT } from "../runc.js";
-import type { ContainerMonitor, StartedContainer, StartOptions } from "./container-monitor.js";
-import { SYSTEM_CALLS } from "./system-calls.js";
+import type { TerminalSize } from "../../model/container-streams.ts";
+import { RuntimeError } from "../../runtime.ts";
+import { findTool, type Runc, startError, TOOL_ENVIRONMENT } from "../runc.ts";
+import type { ContainerMonitor, StartedContainer, StartOptions } from "./container-monitor.ts";
+import { SYSTEM_CALLS } from "./system-calls.ts";
 
 // This path is valid from both `src` and `dist`.
 const PROGRAM = new URL("../../../../../programs/container-monitor.pl", import.meta.url);

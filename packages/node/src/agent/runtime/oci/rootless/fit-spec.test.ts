@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { MountSpec, NamespaceSpec, RuntimeSpec } from "../spec/runtime-spec.js";
-import { adaptToUserNamespace, type UserNamespace } from "./fit-spec.js";
+import type { MountSpec, NamespaceSpec, RuntimeSpec } from "../spec/runtime-spec.ts";
+import { adaptToUserNamespace, type UserNamespace } from "./fit-spec.ts";
 
 const namespace = (count: number): UserNamespace => {
   const ids = [{ first: 0, count }];

@@ -3,8 +3,8 @@
  * mounts that expose more than the namespace owns. Pure.
  */
 import { hasId, type IdMaps } from "@sagong/base/real";
-import { RuntimeError } from "../../runtime.js";
-import type { MountSpec, NamespaceSpec, RuntimeSpec } from "../spec/runtime-spec.js";
+import { RuntimeError } from "../../runtime.ts";
+import type { MountSpec, NamespaceSpec, RuntimeSpec } from "../spec/runtime-spec.ts";
 
 /** Mounts that are only possible if the container has its own namespace of this type. */
 const OWNERS: Readonly<Record<string, NamespaceSpec["type"]>> = {

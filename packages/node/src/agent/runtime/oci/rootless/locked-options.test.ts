@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { lockedOptions } from "./locked-options.js";
+import { lockedOptions } from "./locked-options.ts";
 
 const MOUNTS = `22 1 254:0 / / rw,relatime shared:1 - ext4 /dev/vda rw
 30 22 254:1 / /home rw,nosuid,nodev,relatime shared:9 - ext4 /dev/vdb rw

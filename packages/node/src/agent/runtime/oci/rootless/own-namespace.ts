@@ -1,9 +1,9 @@
 /** Adapts containers to the user namespace of this agent. */
 import { existsSync, realpathSync } from "node:fs";
 import { readIdMaps, readMountInfo } from "@sagong/base/real";
-import type { RuntimeSpec } from "../spec/runtime-spec.js";
-import { adaptToUserNamespace } from "./fit-spec.js";
-import { lockedOptions } from "./locked-options.js";
+import type { RuntimeSpec } from "../spec/runtime-spec.ts";
+import { adaptToUserNamespace } from "./fit-spec.ts";
+import { lockedOptions } from "./locked-options.ts";
 
 /** Returns the configuration unchanged if the agent is root of the machine. Throws `RuntimeError`. */
 export function adaptToAgentNamespace(spec: RuntimeSpec): RuntimeSpec {

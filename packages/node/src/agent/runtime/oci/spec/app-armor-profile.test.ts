@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { ContainerSecurity } from "../../model/container-config.js";
-import { appArmorProfile, DEFAULT_PROFILE, defaultProfileText } from "./app-armor-profile.js";
+import type { ContainerSecurity } from "../../model/container-config.ts";
+import { appArmorProfile, DEFAULT_PROFILE, defaultProfileText } from "./app-armor-profile.ts";
 
 const LOADED = { profiles: new Set([DEFAULT_PROFILE, "deny-write"]) };
 const localhostProfile = (name: string) => ({ type: "Localhost", name }) as const;

@@ -2,8 +2,8 @@
  * Chooses a container's AppArmor profile, and defines the default profile. Like containerd's
  * default, this profile forbids mounts and changes to the machine's configuration. Pure.
  */
-import type { ContainerSecurity } from "../../model/container-config.js";
-import { RuntimeError } from "../../runtime.js";
+import type { ContainerSecurity } from "../../model/container-config.ts";
+import { RuntimeError } from "../../runtime.ts";
 
 /** State of AppArmor in the kernel. */
 export interface AppArmor {

@@ -1,7 +1,7 @@
 /** Capabilities of a container (capabilities(7)). Pure. */
-import { CAPABILITIES, shortName } from "../../capability-names.js";
-import type { ContainerSecurity } from "../../model/container-config.js";
-import type { CapabilitySet } from "./runtime-spec.js";
+import { CAPABILITIES, shortName } from "../../capability-names.ts";
+import type { ContainerSecurity } from "../../model/container-config.ts";
+import type { CapabilitySet } from "./runtime-spec.ts";
 
 /** Default capabilities, as in containerd and Docker. */
 const DEFAULT: readonly string[] = [

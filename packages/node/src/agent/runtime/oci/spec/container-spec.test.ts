@@ -1,8 +1,8 @@
 import { parseUlimits } from "@sagong/api/extensions";
 import { describe, expect, it } from "vitest";
-import type { ContainerConfig, ContainerSecurity } from "../../model/container-config.js";
-import { type SpecContext, containerSpec } from "./container-spec.js";
-import { specText } from "./runtime-spec.js";
+import type { ContainerConfig, ContainerSecurity } from "../../model/container-config.ts";
+import { type SpecContext, containerSpec } from "./container-spec.ts";
+import { specText } from "./runtime-spec.ts";
 
 const config = (more: Partial<ContainerConfig> = {}): ContainerConfig => ({
   name: "c",

@@ -8,14 +8,14 @@
  * options and an image may have hundreds of layers.
  */
 import type { Ulimit } from "@sagong/api/extensions";
-import type { ImageConfig } from "../../../../images/format/manifest.js";
-import { MASKED_PATHS, READ_ONLY_PATHS } from "../../masked-paths.js";
-import type { ContainerConfig, ContainerSecurity, Mount } from "../../model/container-config.js";
-import type { ProcessUser } from "../../model/container-state.js";
-import type { IdRange, PodSandboxConfig } from "../../model/pod-sandbox.js";
-import { RuntimeError } from "../../runtime.js";
-import { type AppArmor, appArmorProfile } from "./app-armor-profile.js";
-import { capabilitySets, containerCapabilities } from "./capabilities.js";
+import type { ImageConfig } from "../../../../images/format/manifest.ts";
+import { MASKED_PATHS, READ_ONLY_PATHS } from "../../masked-paths.ts";
+import type { ContainerConfig, ContainerSecurity, Mount } from "../../model/container-config.ts";
+import type { ProcessUser } from "../../model/container-state.ts";
+import type { IdRange, PodSandboxConfig } from "../../model/pod-sandbox.ts";
+import { RuntimeError } from "../../runtime.ts";
+import { type AppArmor, appArmorProfile } from "./app-armor-profile.ts";
+import { capabilitySets, containerCapabilities } from "./capabilities.ts";
 import type {
   DeviceRule,
   DeviceSpec,
@@ -23,8 +23,8 @@ import type {
   NamespaceSpec,
   RlimitSpec,
   RuntimeSpec,
-} from "./runtime-spec.js";
-import { seccompProfile } from "./seccomp-profile.js";
+} from "./runtime-spec.ts";
+import { seccompProfile } from "./seccomp-profile.ts";
 
 export interface SpecContext {
   readonly image: ImageConfig;

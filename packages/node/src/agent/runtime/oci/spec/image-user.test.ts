@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { homeOf, imageUser } from "./image-user.js";
+import { homeOf, imageUser } from "./image-user.ts";
 
 const files = {
   passwd: "root:x:0:0:root:/root:/bin/sh\nweb:x:101:102::/srv:/bin/sh\n",

@@ -2,9 +2,9 @@
  * Determines the user that an image's process runs as. Names are resolved in the image's own
  * /etc/passwd and /etc/group (passwd(5), group(5)), as in containerd. Pure.
  */
-import type { ContainerUser } from "../../model/container-config.js";
-import type { ProcessUser } from "../../model/container-state.js";
-import { RuntimeError } from "../../runtime.js";
+import type { ContainerUser } from "../../model/container-config.ts";
+import type { ProcessUser } from "../../model/container-state.ts";
+import { RuntimeError } from "../../runtime.ts";
 
 export interface UserFiles {
   readonly passwd: string;

@@ -2,8 +2,8 @@
 import { chmodSync, copyFileSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { whyOciUnavailable } from "../requirements.js";
-import { findTool } from "../runc.js";
+import { whyOciUnavailable } from "../requirements.ts";
+import { findTool } from "../runc.ts";
 
 /**
  * Returns the reason why this machine cannot run such an image, for skipping tests. Throws in CI,

@@ -23,7 +23,7 @@ import {
 } from "node:fs";
 import { copyFile, lstat } from "node:fs/promises";
 import { promisify } from "node:util";
-import { decodeFileName, diskPath } from "../../../../images/tar/file-name.js";
+import { decodeFileName, diskPath } from "../../../../images/tar/file-name.ts";
 
 export interface CopyOptions {
   /** Whether programs lose their setuid and setgid bits. */

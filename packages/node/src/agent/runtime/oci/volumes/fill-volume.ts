@@ -20,7 +20,7 @@ import {
 import { setImmediate } from "node:timers/promises";
 import { checkNoMounts } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
-import { diskPath } from "../../../../images/tar/file-name.js";
+import { diskPath } from "../../../../images/tar/file-name.ts";
 import {
   copyMetadata,
   type CopyOptions,
@@ -29,7 +29,7 @@ import {
   pathIn,
   fdPathOf,
   withFolder,
-} from "./copy-tree.js";
+} from "./copy-tree.ts";
 
 export interface FillOptions extends CopyOptions {
   /** Distinguishes this node from others that use the volume. */

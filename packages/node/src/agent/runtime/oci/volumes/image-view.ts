@@ -7,8 +7,8 @@ import { spawn } from "node:child_process";
 import { mkdirSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { readIdMaps, removeTreeSync } from "@sagong/base/real";
-import { ImageError } from "../../../../images/image-error.js";
-import { RootFolder } from "../../../../images/unpack/root-folder.js";
+import { ImageError } from "../../../../images/image-error.ts";
+import { RootFolder } from "../../../../images/unpack/root-folder.ts";
 
 /** Returns the path of a folder of the image, or undefined. Links cannot leave the image. */
 export type FindImageFolder = (path: string) => string | undefined;

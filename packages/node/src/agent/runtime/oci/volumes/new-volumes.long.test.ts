@@ -21,10 +21,10 @@ import { dirname, join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { realClock } from "@sagong/base/real";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import type { ContainerConfig, Mount } from "../../model/container-config.js";
-import { copyTree, withFolder } from "./copy-tree.js";
-import { fillVolume } from "./fill-volume.js";
-import { VolumePopulator } from "./new-volumes.js";
+import type { ContainerConfig, Mount } from "../../model/container-config.ts";
+import { copyTree, withFolder } from "./copy-tree.ts";
+import { fillVolume } from "./fill-volume.ts";
+import { VolumePopulator } from "./new-volumes.ts";
 
 const canRun = process.getuid?.() === 0 || process.env["CI"] === "true";
 const FILES = ["index", "link", "sub"];

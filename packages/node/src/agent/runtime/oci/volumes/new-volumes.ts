@@ -9,14 +9,14 @@ import { mkdirSync, realpathSync, statSync } from "node:fs";
 import { hostname } from "node:os";
 import { join, posix } from "node:path";
 import { type Clock, errorText, KeyMutex } from "@sagong/base";
-import { openAnonymousVolume } from "../../anonymous-volume.js";
-import type { ContainerConfig, Mount } from "../../model/container-config.js";
-import { RuntimeError } from "../../runtime.js";
-import type { PreparedImage } from "../images/oci-images.js";
-import { listNames, withFolder } from "./copy-tree.js";
-import { fillVolume, readVolumeState } from "./fill-volume.js";
-import { type FindImageFolder, withImageView } from "./image-view.js";
-import { type EmptyVolume, VolumeRecords } from "./volume-records.js";
+import { openAnonymousVolume } from "../../anonymous-volume.ts";
+import type { ContainerConfig, Mount } from "../../model/container-config.ts";
+import { RuntimeError } from "../../runtime.ts";
+import type { PreparedImage } from "../images/oci-images.ts";
+import { listNames, withFolder } from "./copy-tree.ts";
+import { fillVolume, readVolumeState } from "./fill-volume.ts";
+import { type FindImageFolder, withImageView } from "./image-view.ts";
+import { type EmptyVolume, VolumeRecords } from "./volume-records.ts";
 
 type Image = Pick<PreparedImage, "config" | "layers">;
 

@@ -10,18 +10,18 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { findAcceptingSockets, readSockets, type ListeningSocket } from "@sagong/network/proxy";
-import { readRecordFile } from "../../../record-file.js";
-import type { PodSandbox, PodSandboxConfig } from "../../model/pod-sandbox.js";
-import type { Listener, PortOwner, PortAddress } from "../../model/port-holders.js";
-import type { PodNetwork } from "../../network/pod-network.js";
-import { findDescendants, hasOwnNetwork } from "../../proc-files.js";
-import { readRecord } from "../../records/container-record.js";
-import type { ContainerRuntime } from "../../runtime.js";
+import { readRecordFile } from "../../../record-file.ts";
+import type { PodSandbox, PodSandboxConfig } from "../../model/pod-sandbox.ts";
+import type { Listener, PortOwner, PortAddress } from "../../model/port-holders.ts";
+import type { PodNetwork } from "../../network/pod-network.ts";
+import { findDescendants, hasOwnNetwork } from "../../proc-files.ts";
+import { readRecord } from "../../records/container-record.ts";
+import type { ContainerRuntime } from "../../runtime.ts";
 import {
   findSocketOwners,
   findDescendantSockets,
   type SocketProcess,
-} from "../container-processes.js";
+} from "../container-processes.ts";
 
 type Protocol = PortAddress["protocol"];
 

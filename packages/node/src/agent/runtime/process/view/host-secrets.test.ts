@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { hostSecrets, visibleInHome } from "./host-secrets.js";
+import { hostSecrets, visibleInHome } from "./host-secrets.ts";
 
 const HOME = "/home/ada";
 const AGENT = "/home/ada/work/.sagong/node-1";

@@ -3,7 +3,7 @@
  * and the SSH agent. Host processes must not use these by accident. Pure.
  */
 import { basename, dirname, join, relative } from "node:path";
-import type { ContainerConfig } from "../../model/container-config.js";
+import type { ContainerConfig } from "../../model/container-config.ts";
 
 export interface HostSecrets {
   /** Undefined if there is none, or if it is `/`. */

@@ -4,7 +4,7 @@
  */
 import { existsSync, realpathSync } from "node:fs";
 import { join } from "node:path";
-import type { Mount } from "../../model/container-config.js";
+import type { Mount } from "../../model/container-config.ts";
 
 export interface MountAccess {
   readonly path: string;

@@ -8,8 +8,8 @@ import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { ACCOUNT_FOLDER } from "@sagong/api";
 import { hasCode } from "@sagong/base";
-import { mayMount } from "../../mounts.js";
-import type { MountAccess } from "./mount-access.js";
+import { mayMount } from "../../mounts.ts";
+import type { MountAccess } from "./mount-access.ts";
 
 export interface PodNameFiles {
   /** The host name. Default: the machine's name. */
