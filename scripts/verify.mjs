@@ -3,7 +3,7 @@
 import { runNamedScript } from "./lib/run-named.mjs";
 
 await runNamedScript("verify", {
-  release: "all the evidence for a release, with one record",
+  release: "all checks of a release on one commit, with a table of the results",
   simulate: "the store in virtual time, with faults",
   "simulate-group": "Raft's core in groups whose members change",
   "simulate-space": "members that fill small disks and quotas, and their cure, in virtual time",
@@ -41,7 +41,6 @@ await runNamedScript("verify", {
   "in-container": "sagong start and sagong dev with --in podman (Linux, root)",
   deploy:
     "sagong deploy to three servers, with load, failed releases and lost servers (Debian, root)",
-  leaks: "whether 1,000 pods leave anything behind (Linux, root)",
   soak: "three machines under work and faults for hours: nothing is lost or grows (Debian, root)",
   "long-life": "a cluster on a fast clock renews each certificate and token (Debian, root)",
   artifacts:

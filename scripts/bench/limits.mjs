@@ -8,13 +8,12 @@ import { loadavg, tmpdir } from "node:os";
 import { cellsOf, COLUMNS, failuresOf } from "./limits/result-table.mjs";
 import { machineFacts } from "./shared/machine.mjs";
 import { readCommandLine, exitWithUsageError } from "../lib/command-line.mjs";
-import { prepare, root } from "../lib/prepare.mjs";
+import { prepare } from "../lib/prepare.mjs";
 
 const HELP = `npm run bench -- limits [flags]
 
   --only TEXT     only rows whose name contains the text; may be given several times
-  --record        write the run to docs/bench/limits.json; the docs only use the release record
-  --json FILE     write the run to FILE instead
+  --json FILE     write the run to FILE
   --before DIR    measure the build of another checkout
   --profile DIR   write CPU profiles of the API server and the store to DIR
   --no-build      use the existing build
@@ -23,14 +22,11 @@ The exit code is 1 if a row fails. Needs Linux.`;
 
 const { flags } = readCommandLine(HELP, {
   only: { type: "list" },
-  record: { type: "boolean" },
   before: { type: "string" },
   profile: { type: "string" },
   json: { type: "string" },
   "no-build": { type: "boolean" },
 });
-if (flags.record && (flags.only || flags.before))
-  exitWithUsageError("--record needs all rows of this checkout");
 if (!flags["no-build"]) prepare();
 // Imported after the build, which creates these modules.
 const { ProbedServer } = await import("./limits/probed-server.mjs");
@@ -58,9 +54,9 @@ try {
 } finally {
   await server.stop();
 }
-if (flags.record || flags.json !== undefined) {
+if (flags.json !== undefined) {
   const date = new Date().toISOString().slice(0, 10);
-  record({
+  record(flags.json, {
     machine: machineFacts({ date, folder, etcd: "etcd" }),
     load: loadavg()[0] ?? 0,
     results,
@@ -73,10 +69,10 @@ function print([name = "", ...cells]) {
   console.log(name.padEnd(44) + cells.map((cell) => cell.padStart(11)).join(""));
 }
 
-/** @param {import("./limits/result-table.mjs").LimitsRecord} run */
-function record(run) {
+/** @param {string} path @param {import("./limits/result-table.mjs").LimitsRecord} run */
+function record(path, run) {
   const roundNumbers = (/** @type {string} */ _key, /** @type {unknown} */ value) =>
     typeof value === "number" ? Number(value.toFixed(1)) : value;
   const text = JSON.stringify(run, roundNumbers, 2);
-  writeFileSync(flags.json ?? `${root}docs/bench/limits.json`, `${text}\n`);
+  writeFileSync(path, `${text}\n`);
 }

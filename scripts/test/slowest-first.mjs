@@ -10,7 +10,6 @@ const SLOWEST = [
   ...JOURNEYS,
   // These files start many processes, which costs less while a worker's memory is small.
   "packages/cli/src/images/service-builds.test.ts",
-  "scripts/verify/release/release.test.mjs",
   "packages/node/test/agent.test.ts",
   "packages/kv/test/stored-index.test.ts",
   "test/package/package.test.ts",

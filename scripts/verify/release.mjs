@@ -1,24 +1,25 @@
 // @ts-check
-/** `npm run verify -- release`: runs all the evidence for a release, and writes one record. */
+/** `npm run verify -- release`: runs the checks of a release on one commit, and prints a table. */
 import { spawnSync } from "node:child_process";
-import { chmodSync, mkdtempSync, rmSync } from "node:fs";
+import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { formatPage, table, withSections } from "../generate/docs/markdown.mjs";
 import { exitWithUsageError, readCommandLine } from "../lib/command-line.mjs";
 import { root } from "../lib/prepare.mjs";
-import { cloneCommit, findStaleReason, readCleanCommit } from "./release/checkout.mjs";
-import { findAttempt, readRecord, RECORD_PATH, saveAttempt } from "./release/record.mjs";
+import { cloneCommit, readCleanCommit } from "./release/checkout.mjs";
+import { chartFiles, figureSections, PAGES_WITH_FIGURES } from "./release/figure-sections.mjs";
 import { runStep } from "./release/run-step.mjs";
 import { INPUTS, STEPS } from "./release/steps.mjs";
+import { SUMMARIES } from "./release/summaries.mjs";
 
 const HELP = `npm run verify -- release [flags]
 
-  Runs each step that has not passed or is stale, in a fresh clone of HEAD, and adds its result to
-  ${RECORD_PATH}. A step is stale if a file that it exercises has changed since its commit.
-  Most steps need Linux, root and \`npm run tools\`.
+  Runs each step in a fresh clone of HEAD, and prints a table of the results. The figures of the
+  steps that pass replace those in the docs. Most steps need Linux, root and \`npm run tools\`.
 
-  --list                 list the steps with their status, commit, expected minutes and command
-  --only STEP,…          run these steps, even if they have passed
+  --list                 list the steps with their expected minutes and commands
+  --only STEP,…          run only these steps
   --e2e FILE             Kubernetes' e2e.test
   --images DIR           the images of its tests; a missing folder is filled
   --etcd FILE            the etcd to compare with
@@ -42,6 +43,7 @@ const only = flags.only?.flatMap((list) => list.split(","));
 const unknown = only?.find((name) => !names.includes(name));
 if (unknown !== undefined)
   exitWithUsageError(`--only=${unknown}: expected one of ${names.join(", ")}`);
+const steps = STEPS.filter(({ name }) => only?.includes(name) ?? true);
 try {
   if (flags.list) listSteps();
   else await runSteps();
@@ -51,64 +53,52 @@ try {
 }
 
 function listSteps() {
-  const states = readStates();
-  for (const { step, attempt, staleReason } of states) {
-    const status = attempt ? `${attempt.status} on ${attempt.commit.slice(0, 9)}` : "did not run";
-    console.log(`${step.name.padEnd(18)}${status}${staleReason ? `, stale: ${staleReason}` : ""}`);
-    console.log(`${`${step.minutes} min`.padStart(16)}  ${step.command}`);
-  }
-  const minutes = states.filter(isDue).reduce((sum, { step }) => sum + step.minutes, 0);
-  console.log(`\nLeft to run: about ${minutes} min on two cores`);
+  for (const { name, checks, minutes, command } of steps)
+    console.log(`${name.padEnd(18)}${checks}\n${`${minutes} min`.padStart(16)}  ${command}`);
+  console.log(`\nAbout ${steps.reduce((sum, { minutes }) => sum + minutes, 0)} min on two cores`);
 }
 
 async function runSteps() {
   const inputs = INPUTS.map(readInput);
   const commit = readCleanCommit(root);
-  const steps = readStates().filter(isDue);
-  if (steps.length === 0) return console.log("All steps have passed, and none is stale");
   const logs = mkdtempSync(join(tmpdir(), "sagong-release-"));
   chmodSync(logs, 0o755); // Some tests run the clone as another user.
   const clone = join(logs, "sagong");
   const stopping = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => stopping.abort());
   console.log(`Commit ${commit}; logs in ${logs}/STEP/output.log`);
+  const rows = [];
+  const passedFigures = new Map();
   try {
     cloneCommit(root, commit, clone);
-    for (const { step, stale } of steps) {
+    for (const step of steps) {
       console.log(`${step.name}: about ${step.minutes} min …`);
-      const { status, reason, seconds } = await runStep(step, {
-        clone,
-        commit,
-        logs,
-        inputs,
-        signal: stopping.signal,
-        save: (attempt) => saveAttempt(root, attempt, stale),
-      });
-      console.log(`${step.name}: ${status} (${reason ?? `${seconds} s`})`);
-      if (status !== "passed") process.exitCode = 1;
-      if (status === "unfinished") break;
+      const result = await runStep(step, { clone, logs, inputs, signal: stopping.signal });
+      const { status, seconds = 0, figures, reason = "" } = result;
+      console.log(`${step.name}: ${status}${reason && ` (${reason})`}`);
+      const hasPassed = status === "passed";
+      const summary = hasPassed && step.summary ? SUMMARIES[step.summary](figures) : reason;
+      rows.push([step.name, status, (seconds / 60).toFixed(1), summary]);
+      if (!hasPassed) process.exitCode = 1;
+      else if (figures) passedFigures.set(step.name, figures);
+      if (status === "interrupted") break;
     }
   } finally {
     rmSync(clone, { recursive: true, force: true });
   }
-  console.log(`Wrote ${RECORD_PATH}. To update the docs, run npm run generate`);
+  const results = await formatPage(table(["step", "status", "minutes:", "result"], rows));
+  console.log(`\nCommit ${commit} on Node ${process.versions.node}\n\n${results}`);
+  await writeFigures(passedFigures, commit);
 }
 
-/** Returns each chosen step with the attempt that counts, and its stale attempts. */
-function readStates() {
-  const record = readRecord(root);
-  return STEPS.filter(({ name }) => only?.includes(name) ?? true).map((step) => {
-    const attempts = record?.attempts.filter((one) => one.step === step.name) ?? [];
-    const reasons = new Map(attempts.map((one) => [one, findStaleReason(root, step, one)]));
-    const attempt = findAttempt(record, step.name);
-    const stale = attempts.filter((one) => reasons.get(one) !== undefined);
-    return { step, attempt, stale, staleReason: attempt && reasons.get(attempt) };
-  });
-}
-
-/** @param {ReturnType<typeof readStates>[number]} state */
-function isDue({ attempt, staleReason }) {
-  return only !== undefined || attempt?.status !== "passed" || staleReason !== undefined;
+/** @param {ReadonlyMap<string, unknown>} figures by step @param {string} commit */
+async function writeFigures(figures, commit) {
+  const sections = figureSections(figures, commit);
+  for (const path of PAGES_WITH_FIGURES) {
+    const page = withSections(readFileSync(join(root, path), "utf8"), sections);
+    writeFileSync(join(root, path), await formatPage(page));
+  }
+  for (const [path, chart] of chartFiles(figures)) writeFileSync(join(root, path), chart);
 }
 
 /** Exits if a given program does not run. @param {(typeof INPUTS)[number]} input */
@@ -121,10 +111,9 @@ function readInput(input) {
     encoding: "utf8",
     timeout: VERSION_TIMEOUT_MS,
   });
-  const version = /\d+\.\d+\.\d+/.exec(stdout ?? "")?.[0];
-  if (version === undefined)
+  if (!/\d+\.\d+\.\d+/.test(stdout ?? ""))
     exitWithUsageError(
       `--${input.flag}=${given}: expected the path of a program that answers --version`,
     );
-  return { ...input, path, version };
+  return { ...input, path };
 }

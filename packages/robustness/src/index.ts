@@ -39,4 +39,3 @@ export {
   RolloutTotals,
   runRolloutSeeds,
 } from "./rollout/run-rollout-seeds.ts";
-export { openRolloutBench } from "./rollout/rollout-bench.ts";

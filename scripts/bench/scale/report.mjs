@@ -121,7 +121,7 @@ function sumWithoutNodes(byProcess = {}) {
 /** @param {ScaleRecord} record */
 function runFacts({ machine, size }) {
   return [
-    `- **Run:** commit ${machine.commit} on ${machine.cores} cores, with Node ${machine.node}.`,
+    `- **Run:** on ${machine.cores} cores, with Node ${machine.node}.`,
     `- **Size:** ${whole(size.nodes)} nodes, and ${whole(size.pods)} pods of ${whole(size.deployments)} deployments, with ${whole(size.services)} services in ${size.namespaces} namespaces. The update replaces ${whole(size.updatedPods)} pods.`,
   ];
 }

@@ -1,5 +1,8 @@
 // @ts-check
 /** Parts of the generated pages. The formatter aligns their tables afterwards. */
+import { readFileSync } from "node:fs";
+import { format } from "oxfmt";
+import { root } from "../../lib/prepare.mjs";
 
 export const GENERATED_NOTE = "<!-- Written by npm run generate. Do not edit. -->";
 
@@ -18,15 +21,18 @@ export function table(head, rows) {
 /**
  * Replaces the text between `<!-- generated: NAME -->` and `<!-- end -->` in a hand-written page.
  * @param {string} page
- * @param {Readonly<Record<string, string>>} sections by name
+ * @param {Readonly<Record<string, string>>} sections by name; the page keeps its other sections
  */
 export function withSections(page, sections) {
-  return page.replaceAll(/<!-- generated: (\S+) -->[^]*?<!-- end -->/g, (_, name) => {
-    const text = sections[name];
-    if (text === undefined) {
-      const known = Object.keys(sections).join(", ");
-      throw new Error(`Cannot generate the section ${name}: expected one of ${known}`);
-    }
-    return `<!-- generated: ${name} -->\n\n${text}\n\n<!-- end -->`;
-  });
+  return page.replaceAll(/<!-- generated: (\S+) -->[^]*?<!-- end -->/g, (old, name) =>
+    name in sections ? `<!-- generated: ${name} -->\n\n${sections[name]}\n\n<!-- end -->` : old,
+  );
+}
+
+/** @param {string} page */
+export async function formatPage(page) {
+  const { printWidth } = JSON.parse(readFileSync(`${root}.oxfmtrc.json`, "utf8"));
+  const { code, errors } = await format("page.md", page, { printWidth });
+  if (errors[0]) throw new Error(`Cannot format "${page.split("\n")[0]}": ${errors[0].message}`);
+  return code;
 }

@@ -1,32 +1,32 @@
 // @ts-check
-/** Runs one step of a release. Its attempt is saved before the start, so that a killed run shows, too. */
+/** Runs one step of a release. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync, realpathSync } from "node:fs";
-import { availableParallelism, cpus, tmpdir, type } from "node:os";
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { stripVTControlCharacters } from "node:util";
 
-/** @typedef {import("./record.mjs").Attempt} Attempt */
+/**
+ * @typedef {object} Result
+ * @property {"passed" | "failed" | "interrupted" | "lacks a program"} status
+ * @property {number} [seconds]
+ * @property {string} [reason] for a status other than `passed`
+ * @property {any} [figures] the command's JSON
+ */
 /** @typedef {import("./steps.mjs").Step} Step */
-/** @typedef {{ variable: string, flag: string, path?: string, version?: string }} Input */
+/** @typedef {{ variable: string, flag: string, path?: string }} Input */
 /**
  * @typedef {object} Run
  * @property {string} clone
- * @property {string} commit of the clone
  * @property {string} logs gets a folder for each step
  * @property {readonly Input[]} inputs
  * @property {AbortSignal} signal
- * @property {(attempt: Attempt) => Promise<void>} save
  */
 
-const LAST_LINES = 20;
-const LINE_LENGTH_MAX = 300;
 const CLEAN_UP_MS = 120_000;
 const POLL_MS = 100;
 
-/** @param {Step} step @param {Run} run @returns {Promise<Attempt>} */
+/** @param {Step} step @param {Run} run @returns {Promise<Result>} */
 export async function runStep(step, run) {
   const inputs = run.inputs.filter(({ variable }) => step.command.includes(`$${variable}`));
   const missing = [
@@ -35,29 +35,12 @@ export async function runStep(step, run) {
       .map((tool) => `.tools/${tool}`)
       .filter((path) => !existsSync(join(run.clone, path))),
   ];
-  /** @type {Attempt} */
-  let attempt = {
-    step: step.name,
-    commit: run.commit,
-    startedAt: new Date().toISOString(),
-    status: "unfinished",
-    command: step.command,
-    machine: `${availableParallelism()} cores (${cpus()[0]?.model.trim()}), ${type()}, Node ${process.versions.node}`,
-    programs: Object.fromEntries(
-      inputs.flatMap(({ flag, version }) => (version ? [[flag, version]] : [])),
-    ),
-  };
-  if (missing.length > 0) {
-    attempt = { ...attempt, status: "lacks a program", reason: `needs ${missing.join(", ")}` };
-  } else {
-    await run.save(attempt);
-    attempt = { ...attempt, ...(await runCommand(step, { ...run, inputs })) };
-  }
-  await run.save(attempt);
-  return attempt;
+  if (missing.length > 0)
+    return { status: "lacks a program", reason: `needs ${missing.join(", ")}` };
+  return await runCommand(step, { ...run, inputs });
 }
 
-/** @param {Step} step @param {Run} run @returns {Promise<Partial<Attempt>>} */
+/** @param {Step} step @param {Run} run @returns {Promise<Result>} */
 async function runCommand({ name, command, minutes }, { clone, logs, inputs, signal }) {
   const folder = join(logs, name);
   mkdirSync(folder, { recursive: true });
@@ -66,18 +49,11 @@ async function runCommand({ name, command, minutes }, { clone, logs, inputs, sig
     LOGS: folder,
     ...Object.fromEntries(inputs.map(({ variable, path = "" }) => [variable, path])),
   };
-  const paths = {
-    ...variables,
-    CLONE: clone,
-    TOOLS: realpathSync(join(clone, ".tools")),
-    NODE: process.execPath,
-    TMPDIR: tmpdir(),
-  };
   const log = join(folder, "output.log");
   const limitMinutes = 3 * minutes + 10;
   const timeout = AbortSignal.timeout(limitMinutes * 60_000);
   const startedMs = performance.now();
-  // The commands must find the Node that the attempt names.
+  // The commands must find this Node.
   const PATH = [dirname(process.execPath), process.env["PATH"]].join(delimiter);
   // Under CI=true, a test without its program fails instead of being skipped.
   const env = { ...process.env, ...variables, PATH, CI: "true" };
@@ -92,16 +68,14 @@ async function runCommand({ name, command, minutes }, { clone, logs, inputs, sig
   let reason = code === 0 ? undefined : `ended with ${code}`;
   let figures;
   try {
-    if (command.includes("$JSON")) figures = JSON.parse(readWithoutPaths(variables.JSON, paths));
+    if (command.includes("$JSON")) figures = JSON.parse(readFileSync(variables.JSON, "utf8"));
   } catch {
     reason ??= "wrote no valid JSON";
   }
   if (timeout.aborted) reason = `took more than ${limitMinutes} minutes`;
-  if (signal.aborted) reason = "interrupted";
+  if (signal.aborted) return { status: "interrupted", seconds };
   if (reason === undefined) return { status: "passed", seconds, figures };
-  const lines = stripVTControlCharacters(readWithoutPaths(log, paths)).trimEnd().split("\n");
-  const lastLines = lines.slice(-LAST_LINES).map((line) => line.slice(0, LINE_LENGTH_MAX));
-  return { status: signal.aborted ? "unfinished" : "failed", seconds, reason, lastLines, figures };
+  return { status: "failed", seconds, reason: `${reason}; see ${log}`, figures };
 }
 
 /**
@@ -140,11 +114,4 @@ function signalGroup(id, signal) {
     if (code === "ESRCH" || (code === "EPERM" && process.platform === "darwin")) return false;
     throw error;
   }
-}
-
-/** Replaces each of the machine's paths with `$NAME`. @param {string} file @param {Record<string, string>} paths */
-function readWithoutPaths(file, paths) {
-  return Object.entries(paths)
-    .toSorted(([, one], [, other]) => other.length - one.length)
-    .reduce((text, [name, path]) => text.replaceAll(path, `$${name}`), readFileSync(file, "utf8"));
 }

@@ -218,6 +218,6 @@ export const STEPS = [
 
 /** @param {string} words @param {number} minutes @param {string} checks @returns {Step} */
 function benchmark(words, minutes, checks) {
-  const command = `${BUNDLE} && node scripts/bench.mjs ${words} ${JSON_FLAG}`;
+  const command = `${BUNDLE} && npm run bench -- ${words} ${JSON_FLAG}`;
   return { name: `bench-${words.split(" ")[0]}`, checks, minutes, command };
 }

@@ -1,5 +1,5 @@
 // @ts-check
-/** One line about the figures of each kind of step. The figures of a failed step may be incomplete. */
+/** One line about the figures of each kind of step. */
 
 /** @typedef {readonly { hasPassed: boolean }[]} Checks */
 

@@ -1,13 +1,11 @@
-import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { root } from "../../lib/prepare.mjs";
-import { findAttempt } from "../../verify/release/record.mjs";
 import { summaryChartSvg } from "./summary-chart.mjs";
 
 it("summaryChartSvg() shows a minor load only when Sagong loses it", () => {
-  const record = JSON.parse(readFileSync(`${root}docs/release-record.json`, "utf8"));
-  const store = findAttempt(record, "bench-store")?.figures;
-  const api = findAttempt(record, "bench-api")?.figures;
+  /** @type {any} */
+  const store = { machine: { etcd: "3.7.1", cores: 2, cpu: "", node: "", date: "" } };
+  /** @type {any} */
+  const api = { peer: "kube-apiserver", rows: [], pods: 1, memoryMiB: { ratio: 1 } };
   const rows = [0.9, 1.1].map((etcd) => ({
     load: "minor",
     members: 3,

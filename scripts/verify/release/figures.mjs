@@ -2,11 +2,11 @@
 /** Turns the figures of a release's steps into text and tables. Pure. */
 import { cellsOf, COLUMNS, failuresOf } from "../../bench/limits/result-table.mjs";
 import { median } from "../../bench/shared/statistics.mjs";
-import { table } from "./markdown.mjs";
+import { table } from "../../generate/docs/markdown.mjs";
 
 /** @typedef {import("../../bench/store/report.mjs").Record} StoreRecord */
 /** @typedef {import("../../bench/api/beside-kube-apiserver.mjs").ApiRecord} ApiRecord */
-/** @typedef {ReturnType<typeof import("../../verify/conformance/report.mjs").summarizeRows>} Suite */
+/** @typedef {ReturnType<typeof import("../conformance/report.mjs").summarizeRows>} Suite */
 
 /** @param {Suite} conformance @param {Suite} wide */
 export function suitesTable(conformance, wide) {
@@ -92,7 +92,7 @@ export function apiRun({ machine, peer, rounds, pods, rows, memoryMiB }) {
     "client's cores:",
   ];
   return [
-    `Commit ${machine.commit} on Node ${machine.node}, beside **${peer}**. The figures are medians of ${rounds} rounds.`,
+    `On Node ${machine.node}, beside **${peer}**. The figures are medians of ${rounds} rounds.`,
     table(["Sagong / kube-apiserver", ...head], cells),
     `With ${formatRounded(pods)} pods, all processes of Sagong need ${formatRounded(memoryMiB.sagong)} MiB, and those of the originals ${formatRounded(memoryMiB.peer)} MiB.`,
   ].join("\n\n");
@@ -101,7 +101,7 @@ export function apiRun({ machine, peer, rounds, pods, rows, memoryMiB }) {
 /** @param {StoreRecord} record */
 export function storeRun({ machine, options }) {
   return [
-    `- **Run:** commit ${machine.commit} beside **etcd ${machine.etcd}**, on ${machine.date}.`,
+    `- **Run:** beside **etcd ${machine.etcd}**, on ${machine.date}.`,
     `- **Machine:** ${machineText(machine)}. A write with sync takes ${machine.diskSyncMs.toFixed(2)} ms.`,
     `- **Load:** ${options.rounds} rounds of ${options.seconds} s after a warm-up of ${options.warmUp ?? options.seconds} s, with values of ${options.valueBytes} bytes and fsync on. The large store has ${formatRounded(options.keys)} keys.`,
   ].join("\n");
@@ -150,7 +150,7 @@ export function conditionsTables({ machine, options, rows, failures }) {
       formatRounded(values["etcd"]),
     ]);
   return [
-    `Commit ${machine.commit} on Node ${machine.node}, beside **etcd ${machine.etcd}**, in rounds of ${options.seconds} s. Rates are multiples of etcd's.`,
+    `On Node ${machine.node}, beside **etcd ${machine.etcd}**, in rounds of ${options.seconds} s. Rates are multiples of etcd's.`,
     table(
       ["condition", ...part(1).map((load) => `${load}:`), "elections and failures, Sagong / etcd:"],
       ratios,
@@ -211,7 +211,7 @@ export function memoryTable({ machine, options, results }) {
     "the same when idle:",
   ];
   return [
-    `Commit ${machine.commit} on Node ${machine.node}, beside **etcd ${machine.etcd}**, with ${formatRounded(options.keys)} values of ${formatRounded(options.valueBytes)} bytes in ${formatRounded(options.memoryMiB)} MiB of memory:`,
+    `On Node ${machine.node}, beside **etcd ${machine.etcd}**, with ${formatRounded(options.keys)} values of ${formatRounded(options.valueBytes)} bytes in ${formatRounded(options.memoryMiB)} MiB of memory:`,
     table(["32 in flight", ...head], cells),
   ].join("\n\n");
 }
@@ -221,7 +221,7 @@ export function limitsResults({ machine, load, results }) {
   const head = COLUMNS.map((title, at) => (at === 0 ? title : `${title}:`));
   const failing = results.flatMap((one) => failuresOf(one).map((why) => `- ${one.name}: ${why}`));
   return [
-    `Commit ${machine.commit} on ${machine.date}: ${machineText(machine)}, load average ${load}. Times are in milliseconds.`,
+    `On ${machine.date}: ${machineText(machine)}, load average ${load}. Times are in milliseconds.`,
     table(head, results.map(cellsOf)),
     failing.length === 0 ? "All rows pass." : `These rows fail:\n\n${failing.join("\n")}`,
   ].join("\n\n");

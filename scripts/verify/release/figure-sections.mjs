@@ -1,0 +1,82 @@
+// @ts-check
+/** The sections and charts of the docs that show the figures of a release's steps. Pure. */
+import { comparisonOf, reportOf as scaleReport } from "../../bench/scale/report.mjs";
+import { chartSvg } from "../../bench/store/chart.mjs";
+import * as text from "./figures.mjs";
+import { STEPS } from "./steps.mjs";
+import { summaryChartSvg } from "./summary-chart.mjs";
+
+/** @typedef {import("./run-step.mjs").Result["figures"]} Figures */
+
+export const PAGES_WITH_FIGURES = [
+  "README.md",
+  "docs/reference/conformance.md",
+  "docs/reference/performance.md",
+  "docs/reference/limits.md",
+  "docs/contribute/benchmarks.md",
+];
+
+/** This section only summarizes another, which has the commit and the commands. */
+const SUMMARY = "suites-summary";
+
+/**
+ * Each section has its steps, and a function of their figures.
+ * @type {Readonly<Record<string, [string[], (...figures: Figures[]) => string]>>}
+ */
+const SECTIONS = {
+  suites: [["conformance", "wide"], text.suitesTable],
+  "suites-summary": [
+    ["conformance", "wide"],
+    (conformance, wide) =>
+      `Sagong passes ${text.passedShare(conformance)} conformance tests, and ${text.passedShare(wide)} other tests that ran.`,
+  ],
+  deploy: [["deploy"], text.deploySummary],
+  "store-run": [
+    ["bench-store"],
+    (store) => `${text.storeRun(store)}\n\n${text.storeTable(store, 3)}`,
+  ],
+  conditions: [["bench-conditions"], text.conditionsTables],
+  "store-load-generator": [["bench-store"], text.loadGeneratorTable],
+  "api-run": [["bench-api"], text.apiRun],
+  start: [["bench-start"], text.startTable],
+  answers: [["bench-answers"], text.answersTable],
+  limits: [["bench-limits"], text.limitsResults],
+  "size-summary": [["bench-size"], text.sizeSummary],
+  memory: [["bench-memory"], text.memoryTable],
+  plane: [["bench-plane"], comparisonOf],
+  scale: [["bench-scale"], scaleReport],
+};
+
+/**
+ * Returns the text of each section whose steps all have figures, with its commit and commands.
+ * @param {ReadonlyMap<string, Figures>} figures by step @param {string} commit
+ */
+export function figureSections(figures, commit) {
+  const sections = Object.entries(SECTIONS)
+    .filter(([, [steps]]) => steps.every((step) => figures.has(step)))
+    .map(([name, [steps, write]]) => {
+      const body = write(...steps.map((step) => figures.get(step)));
+      const source = `Measured on commit ${commit.slice(0, 9)} with ${steps.map(commandOf).join(" and ")}.`;
+      return /** @type {const} */ ([name, name === SUMMARY ? body : `${body}\n\n${source}`]);
+    });
+  return Object.fromEntries(sections);
+}
+
+/** Returns the text of each chart whose steps all have figures, by its path. @param {ReadonlyMap<string, Figures>} figures */
+export function chartFiles(figures) {
+  const store = figures.get("bench-store");
+  const api = figures.get("bench-api");
+  const largeStore = figures.get("bench-memory");
+  /** @type {Map<string, string>} */
+  const charts = new Map();
+  if (store) charts.set("docs/bench/store.svg", chartSvg(store.rows, store.machine));
+  if (store && api && largeStore)
+    charts.set("docs/bench/summary.svg", summaryChartSvg(store, api, largeStore));
+  return charts;
+}
+
+/** Returns a step's command without its build and its output files. @param {string} step */
+function commandOf(step) {
+  const { command = "" } = STEPS.find(({ name }) => name === step) ?? {};
+  return `\`${command.replaceAll(/^.* && | --(?:json|results) \S+/g, "")}\``;
+}
