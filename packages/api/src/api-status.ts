@@ -243,6 +243,9 @@ export function expiredError(message: string): ApiError {
   return new ApiError("Expired", message);
 }
 
+/** Reason of a cause of the error Expired. The cause's message is the time at which the history begins. */
+export const HISTORY_START = "HistoryStart";
+
 /**
  * The list's version is no longer available. The token `next` returns the rest of the list in its
  * current state.

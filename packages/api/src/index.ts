@@ -10,6 +10,7 @@ export {
   continueExpired,
   detailsOf,
   expiredError,
+  HISTORY_START,
   forbidden,
   ifFound,
   internalError,
@@ -30,12 +31,6 @@ export {
   type StatusReason,
   versionTooLarge,
 } from "./api-status.ts";
-export {
-  MESSAGE_PARTS,
-  missingFilesText,
-  mountFailureText,
-  wrongPathText,
-} from "./message-parts.ts";
 export { HIDDEN, hideChangedValues, hideSecretValues, isSecret } from "./hide-secret-values.ts";
 export { type LogOptions, parseLogOptions } from "./log-options.ts";
 export { qosClass } from "./pod-qos.ts";

@@ -45,6 +45,7 @@ release released-by | label | deploy | the number of a release's Secret; the pro
 template-digest | pod | deploy | tells new pods from old ones
 notified notify-test | Secret | Sagong, deploy | the deliveries to a webhook; a request for a test message
 rehearsal-of | label of a Namespace | backup | the namespace whose restore is rehearsed
+details | Event | Sagong | the facts of the event's message, as JSON
 restored-at | Namespace kube-system | Sagong | the time of the cluster's last restore
 ssh-destination | Node | deploy | [the server for ssh](operate/servers.md#access)
 kept-images | Namespace | deploy | images that nodes must keep

@@ -213,8 +213,15 @@ export {
   parseSentImage,
   SENT_IMAGES_HOST,
   type SentBlob,
+  type SentImageCause,
   sentImageReference,
 } from "./deploy/sent-images.ts";
+export {
+  EVENT_DETAILS,
+  type EventDetails,
+  eventDetailsAnnotations,
+  eventDetailsOf,
+} from "./event-details.ts";
 export { isHostImage } from "./host-image.ts";
 export {
   HOST_PROCESS_CHECK,

@@ -3,7 +3,7 @@
  * older state is rebuilt by starting at the last recorded revision and reverting the recorded
  * changes.
  */
-import { type ApiError, badRequest, expiredError, MESSAGE_PARTS, type Pause } from "@sagong/api";
+import { ApiError, badRequest, expiredError, HISTORY_START, type Pause } from "@sagong/api";
 import { type Clock, encodeUtf8, prefixEnd } from "@sagong/base";
 import { type EtcdClient, isEtcdError, type KeyValue } from "@sagong/kv/client";
 import { keyBelowRoot, STORE_ROOT } from "../storage/key-path.ts";
@@ -329,7 +329,8 @@ export class HistoryReader {
       return expiredError("the store no longer has this state, and no history is kept");
     const revision = state ? ` (revision ${state.since})` : "";
     const time = formatTimeToSeconds(firstMs);
-    return expiredError(`the history ${MESSAGE_PARTS.historyStart} ${time}${revision}`);
+    const causes = [{ reason: HISTORY_START, message: time }];
+    return new ApiError("Expired", `the history starts later, at ${time}${revision}`, { causes });
   }
 
   #decodeEntry(key: string, { bytes, version }: RawValue): StorageEntry {

@@ -1,4 +1,5 @@
 import { EVENTS, keyOf, NAMESPACES } from "@sagong/api";
+import { eventDetailsOf } from "@sagong/api/extensions";
 import type { Event } from "@sagong/api/gen/core-v1";
 import { createLogger, type LogRecord, seededRandom, VirtualClock } from "@sagong/base";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
@@ -52,6 +53,15 @@ describe("EventRecorder", () => {
     expect((await closeAndListEvents()).map(({ message }) => message)).toEqual(
       said.map(({ message }) => message),
     );
+  });
+
+  it("record() gives a combined Event the details of its latest message", async () => {
+    for (let i = 0; i < 12; i++) {
+      record(`${i}`, { details: { port: `${i}` } });
+      await recorder.flush();
+    }
+    const ports = (await closeAndListEvents()).map((event) => eventDetailsOf(event).port);
+    expect(ports).toEqual(["0", "1", "2", "3", "4", "5", "6", "7", "8", "11"]);
   });
 
   it("record() writes an Event with its source and involved object", async () => {

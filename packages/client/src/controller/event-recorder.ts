@@ -15,6 +15,7 @@
  * that cannot be written is logged and dropped.
  */
 import { EVENTS, isApiError, isNamespaceTerminating } from "@sagong/api";
+import { EVENT_DETAILS, type EventDetails, eventDetailsAnnotations } from "@sagong/api/extensions";
 import type { Event, ObjectReference } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { type Clock, errorText, type Logger, type Random, TaskGroup } from "@sagong/base";
@@ -32,6 +33,7 @@ export interface RecordedEvent {
   readonly type: "Normal" | "Warning";
   readonly reason: string;
   readonly message: string;
+  readonly details?: EventDetails | undefined;
   /**
    * Time at which the reported state began. An earlier recorder may have reported the same state.
    * If this time moves forward, a new Event is created.
@@ -216,9 +218,13 @@ export class EventRecorder {
     return this.#stampNs;
   }
 
-  #buildEvent({ about, type, reason, message }: RecordedEvent, known: CachedEvent): Event {
+  #buildEvent({ about, type, reason, message, details }: RecordedEvent, known: CachedEvent): Event {
     return {
-      metadata: { name: known.name, namespace: about.namespace ?? "default" },
+      metadata: {
+        name: known.name,
+        namespace: about.namespace ?? "default",
+        ...(details && { annotations: eventDetailsAnnotations(details) }),
+      },
       involvedObject: about,
       type,
       reason,
@@ -250,9 +256,11 @@ export class EventRecorder {
     const { client } = this.#dependencies;
     const { count, message, lastTimestamp } = event;
     if (!isNew) {
-      const { namespace, name = "" } = event.metadata;
+      const { namespace, name = "", annotations = { [EVENT_DETAILS]: null } } = event.metadata;
       try {
-        const patch = { count, message, lastTimestamp };
+        // Only a combined Event changes its message, and the details with it.
+        const details = message?.startsWith(COMBINED) ? { metadata: { annotations } } : {};
+        const patch = { count, message, lastTimestamp, ...details };
         await client.patch(EVENTS, { namespace, name }, patch, { type: "merge" });
         return;
       } catch (error) {

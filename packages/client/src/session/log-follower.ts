@@ -15,8 +15,8 @@ const MAX_FOLLOWED = 1_000;
 
 export interface LogFollowerOptions {
   readonly show: (source: LogSource, line: string) => void;
-  /** Called if a log cannot be read. */
-  readonly onError: (error: unknown) => void;
+  /** Called if a log cannot be read. `hasEnded` is true for a container that has ended for good. */
+  readonly onError: (error: unknown, hasEnded: boolean) => void;
   readonly signal: AbortSignal;
   /** Containers to follow. Default: all. */
   readonly isWanted?: (pod: Pod, container: string) => boolean;
@@ -48,9 +48,9 @@ export class LogFollower {
   /** Starts following any new container runs in `pods`. */
   update(pods: Iterable<Pod>): void {
     for (const pod of pods) {
-      for (const [container, run] of startedContainers(pod)) {
+      for (const [container, run, hasEnded] of startedContainers(pod)) {
         if (this.#options.isWanted?.(pod, container) === false) continue;
-        this.#follow(pod, container, run);
+        this.#follow(pod, container, run, hasEnded);
       }
     }
     this.#isFirst = false;
@@ -61,7 +61,7 @@ export class LogFollower {
     await Promise.all([...this.#containers.values()].map(({ shown }) => shown));
   }
 
-  #follow({ metadata }: Pod, container: string, run: string): void {
+  #follow({ metadata }: Pod, container: string, run: string, hasEnded: boolean): void {
     const { namespace = "", name: pod = "", uid = "" } = metadata;
     const key = `${uid}/${container}`;
     const before = this.#containers.get(key);
@@ -73,16 +73,27 @@ export class LogFollower {
     followed.shown = (before?.shown ?? Promise.resolve()).then(() => {
       // The server only knows the last two runs of a container.
       const isPrevious = this.#containers.get(key) !== followed;
-      return this.#printLog(source, isPrevious ? { previous: true } : { follow: true, ...query });
+      return this.#printLog(
+        source,
+        isPrevious ? { previous: true } : { follow: true, ...query },
+        hasEnded,
+      );
     });
   }
 
-  async #printLog(source: LogSource, query: LogFollowerOptions["query"]): Promise<void> {
+  async #printLog(
+    source: LogSource,
+    query: LogFollowerOptions["query"],
+    hasEnded: boolean,
+  ): Promise<void> {
     const { show, onError, signal, format } = this.#options;
     const { namespace, pod, container } = source;
     if (signal.aborted) return;
     if (this.#open >= MAX_FOLLOWED) {
-      onError(new Error(`${pod}/${container}: more than ${MAX_FOLLOWED} logs are followed`));
+      onError(
+        new Error(`${pod}/${container}: more than ${MAX_FOLLOWED} logs are followed`),
+        hasEnded,
+      );
       return;
     }
     this.#open++;
@@ -93,7 +104,7 @@ export class LogFollower {
         show(source, line);
     } catch (error) {
       // The pod was deleted together with its logs.
-      if (!signal.aborted && !isApiError(error, "NotFound")) onError(error);
+      if (!signal.aborted && !isApiError(error, "NotFound")) onError(error, hasEnded);
     } finally {
       this.#open--;
     }
@@ -103,7 +114,7 @@ export class LogFollower {
 /** The containers that have started, with the id of their latest run. */
 function startedContainers({
   status = {},
-}: Pod): readonly (readonly [container: string, run: string])[] {
+}: Pod): readonly (readonly [container: string, run: string, hasEnded: boolean])[] {
   const all = [
     ...(status.initContainerStatuses ?? []),
     ...(status.containerStatuses ?? []),
@@ -113,6 +124,8 @@ function startedContainers({
     // While a container waits for its next run, it still has the last run's id.
     const run =
       state?.running || state?.terminated ? containerID : lastState?.terminated?.containerID;
-    return run === undefined || run === "" ? [] : [[name, run] as const];
+    return run === undefined || run === ""
+      ? []
+      : [[name, run, Boolean(state?.terminated)] as const];
   });
 }

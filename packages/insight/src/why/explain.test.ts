@@ -257,10 +257,7 @@ describe("explain()", () => {
     ).toMatchObject({
       text: "has ready pods, but one of its addresses does not work",
       evidence: [`5m ago: ${message}`],
-      help: [
-        "as root: sysctl -w net.ipv4.ip_unprivileged_port_start=80",
-        "or connect from this machine: kubectl port-forward service/shop -n default 8080:80",
-      ],
+      help: ["connect from this machine: kubectl port-forward service/shop -n default 8080:80"],
     });
   });
 

@@ -9,7 +9,6 @@ export {
 } from "./answer.ts";
 export { amountText } from "./placement/amount-text.ts";
 export type { NodeFit } from "./placement/check-placement.ts";
-export { parsePortHolder } from "./pods/port-help.ts";
 export { mergeSimilarAnswers } from "./similar-answers.ts";
 export type { UrlQuestion } from "./explain-url.ts";
 export { type Manager, managerOf, managerText } from "./owners/manager-of.ts";

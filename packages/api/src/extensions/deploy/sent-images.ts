@@ -53,6 +53,15 @@ export function imageActionOf(path: string): ImageAction | undefined {
   return IMAGE_ACTIONS.find((action) => imageActionPath(action) === path);
 }
 
+/** The `cause` in the details of an event about an image that a node cannot provide. */
+export type SentImageCause =
+  | "DiskFull"
+  | "OtherNamespace"
+  | "NeedsRegistry"
+  | "WrongPlatform"
+  | "NoHolder"
+  | "NoAnsweringHolder";
+
 export interface SentBlob {
   readonly digest: string;
   readonly size: number;

@@ -1,8 +1,8 @@
 /** Runs the container of the verb `run`, and prints its output. */
-import { ifFound, MESSAGE_PARTS, PODS } from "@sagong/api";
+import { ifFound, PODS } from "@sagong/api";
 import { serviceState, serviceStateText } from "@sagong/api/extensions";
 import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
-import { errorText } from "@sagong/base";
+import { errorText, sleep } from "@sagong/base";
 import { printError } from "@sagong/base/terminal";
 import {
   followObjects,
@@ -26,8 +26,8 @@ export interface OneOffRun
   readonly attach: (session: Session, source: LogSource) => Promise<unknown>;
 }
 
-/** Refusals of an attach, from our node or in Kubernetes' words. The pod's status follows later. */
-const CONTAINER_GONE = new RegExp(`${MESSAGE_PARTS.notRunning}|not found|completed`, "i");
+/** Time for the end of a program to show, after its input was refused. */
+const EXIT_NOTICE_MS = 5_000;
 
 /** Resolves with the container's exit code. */
 export async function runOneOff(
@@ -72,9 +72,10 @@ async function followLogUntilExit(
   const ending = new AbortController();
   const attached = { ...session, calls: calls.withSignal(ending.signal) };
   const input = isRunning(started) ? attach(attached, source) : undefined;
-  const inputEnd = input?.catch((error: unknown) => {
+  const inputEnd = input?.catch(async (error: unknown) => {
     // The program may end before its input is connected.
-    const isOver = ending.signal.aborted || signal.aborted || CONTAINER_GONE.test(errorText(error));
+    await sleep(session.clock, EXIT_NOTICE_MS, ending.signal);
+    const isOver = ending.signal.aborted || signal.aborted;
     if (!isOver) printError(io, `error: the input of ${service} is lost: ${errorText(error)}`);
   });
   try {

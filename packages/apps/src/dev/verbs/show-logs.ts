@@ -1,5 +1,5 @@
 /** Prints the logs of services. */
-import { MESSAGE_PARTS, PODS } from "@sagong/api";
+import { isApiError, PODS } from "@sagong/api";
 import { serviceState } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
@@ -38,10 +38,10 @@ export async function showLogs(
     query: { follow: follow || undefined, tailLines: tail < 0 ? undefined : tail },
     show: ({ namespace, pod }, line) =>
       logPrefix ? log.show(services.get(`${namespace}/${pod}`) ?? pod, line) : log.printPlain(line),
-    onError: (error) => {
+    onError: (error, hasEnded) => {
       const text = errorText(error);
       // A replaced server has lost the logs of finished jobs. Nobody can repair that.
-      if (text.includes(MESSAGE_PARTS.logsAreGone)) return io.err(`Warning: ${text}\n`);
+      if (hasEnded && isApiError(error, "BadRequest")) return io.err(`Warning: ${text}\n`);
       printError(io, `error: ${text}`);
       exitCode = EXIT_FAILURE;
     },

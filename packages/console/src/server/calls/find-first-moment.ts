@@ -1,13 +1,11 @@
 /** Finds the earliest moment that the console can show. */
-import { isApiError, MESSAGE_PARTS } from "@sagong/api";
+import { HISTORY_START, isApiError } from "@sagong/api";
 import { type ApiCalls, momentOf } from "@sagong/client/objects";
 import type { PastMoment } from "../../protocol/timeline.ts";
 import type { ClusterAccess } from "../cluster-access.ts";
 
 /** Longest time to go back. The API server keeps a day by default. */
 const MAX_MS = 24 * 60 * 60_000;
-/** The server's error says when the history begins, in whole seconds. */
-const BEGINNING = new RegExp(String.raw`${MESSAGE_PARTS.historyStart} (\S+Z)`);
 
 /** Rejects with `ObjectError` if the API server is not Sagong's. */
 export function findFirstMoment(
@@ -25,9 +23,11 @@ async function momentOrEarliest(calls: ApiCalls, atMs: number): Promise<PastMome
   try {
     return await at(atMs);
   } catch (error) {
-    const [, text = ""] = (isApiError(error) && BEGINNING.exec(error.message)) || [];
-    const firstMs = Date.parse(text);
+    const causes = isApiError(error) ? error.details?.causes : undefined;
+    const firstMs = Date.parse(
+      causes?.find(({ reason }) => reason === HISTORY_START)?.message ?? "",
+    );
     if (Number.isNaN(firstMs)) throw error;
-    return at(firstMs + 1_000);
+    return at(firstMs + 1_000); // The time has only whole seconds.
   }
 }

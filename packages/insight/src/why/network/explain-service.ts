@@ -1,5 +1,5 @@
 /** Explains why a Service does not respond. Pure. */
-import { INGRESSES, MESSAGE_PARTS, type Stored } from "@sagong/api";
+import { INGRESSES, type Stored } from "@sagong/api";
 import type { Service, ServicePort } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
 import { isReady } from "@sagong/api/types";
@@ -81,16 +81,12 @@ export function explainProxy(facts: Facts, service: Stored<Service>): Answer | u
   const last = facts.lastEvent(service, "FailedToProxy");
   const { message } = last ?? {};
   if (!last || message === undefined) return undefined;
-  const command = new RegExp(`"([^"]+)"${MESSAGE_PARTS.asRoot}`).exec(message)?.[1];
   const [port] = service.spec?.ports ?? [];
   const forward = `kubectl port-forward ${withNamespace(about, service)} 8080:${port?.port}`;
   return problemAnswer(about, "has ready pods, but one of its addresses does not work", {
     field: "spec.ports",
     evidence: [`${ageOf(last.lastTimestamp ?? last.eventTime, facts.nowMs)} ago: ${message}`],
-    help: [
-      ...(command === undefined ? [] : [`as root: ${command}`]),
-      `${command === undefined ? "" : "or "}connect from this machine: ${forward}`,
-    ],
+    help: [`connect from this machine: ${forward}`],
   });
 }
 

@@ -1,4 +1,3 @@
-import { missingFilesText, mountFailureText } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
 import { missingFolderHelp } from "./explain-lost-volumes.ts";
@@ -13,12 +12,9 @@ const POD: Pod = {
 };
 
 it("missingFolderHelp() names the missing folder, and says how to get an empty volume", () => {
-  const reason = missingFilesText({ namespace: "shop", name: "data-db-0" }, "/data/v");
-  expect(missingFolderHelp(POD, mountFailureText("data", reason))).toEqual([
+  expect(missingFolderHelp(POD, { claim: "data-db-0", path: "/data/v" })).toEqual([
     "mount or copy the volume's files to /data/v on a",
     "if the files are lost: sagong backup start-empty data-db-0 -n shop",
   ]);
-  expect(missingFolderHelp(POD, 'MountVolume.SetUp failed for volume "data" : timeout')).toEqual(
-    [],
-  );
+  expect(missingFolderHelp(POD, {})).toEqual([]);
 });

@@ -1,6 +1,6 @@
 /** Explains volumes of a pod whose files are on a machine that has left the cluster. Pure. */
-import { missingFilesText, NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "@sagong/api";
-import { savedClaimsOf } from "@sagong/api/extensions";
+import { NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "@sagong/api";
+import { type EventDetails, savedClaimsOf } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { nodeNamesOfVolume, volumeClaimNames } from "@sagong/api/types";
 import { type Answer, problemAnswer, withNamespace } from "../answer.ts";
@@ -8,8 +8,6 @@ import type { Facts } from "../facts.ts";
 import { retainCommand } from "../storage/retain-command.ts";
 
 const HOSTNAME = "kubernetes.io/hostname";
-/** Matches the node agent's event, and captures the claim's name and the folder. */
-const MISSING_FILES = new RegExp(missingFilesText({ namespace: "", name: "(.+?)" }, '([^"]+)'));
 
 export function explainLostVolumes(facts: Facts, pod: Pod): readonly Answer[] {
   const { namespace = "" } = pod.metadata;
@@ -40,8 +38,10 @@ export function explainLostVolumes(facts: Facts, pod: Pod): readonly Answer[] {
 }
 
 /** Solutions for a volume whose files are missing on its node, as after a restore of the cluster. */
-export function missingFolderHelp(pod: Pod, mountError: string): readonly string[] {
-  const [, claimName, path] = MISSING_FILES.exec(mountError) ?? [];
+export function missingFolderHelp(
+  pod: Pod,
+  { claim: claimName, path }: EventDetails,
+): readonly string[] {
   if (claimName === undefined) return [];
   const node = pod.spec?.nodeName ?? "its node";
   return [

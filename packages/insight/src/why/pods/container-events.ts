@@ -19,17 +19,17 @@ export function eventsAbout(
 }
 
 /**
- * The last message of each kind since the container started. Earlier events may be about problems
+ * The last event of each kind since the container started. Earlier events may be about problems
  * that are already solved.
  */
 export function reasonsSince(
   events: readonly Event[],
   startedAt: string | undefined,
-): readonly string[] {
+): readonly Event[] {
   return REASONS.flatMap((reason) => {
     const last = events.findLast((event) => event.reason === reason);
     const isOld = last && startedAt && timeOf(last) < Date.parse(startedAt);
-    return last?.message === undefined || isOld ? [] : [last.message];
+    return last?.message === undefined || isOld ? [] : [last];
   });
 }
 
@@ -52,7 +52,10 @@ export function probeFailure(events: readonly Event[], kind: RegExp): string | u
 }
 
 /** During the back-off, some kubelets have the registry's error only in an event. */
-export function pullFailure(events: readonly Event[], { image }: Container): string | undefined {
-  return events.findLast(({ message }) => message?.startsWith(`Failed to pull image "${image}"`))
-    ?.message;
+export function pullFailure(events: readonly Event[], { image }: Container): Event | undefined {
+  return events.findLast(({ message }) => message?.startsWith(`Failed to pull image "${image}"`));
+}
+
+export function messageOf({ message, reason }: Event): string {
+  return message ?? reason ?? "";
 }

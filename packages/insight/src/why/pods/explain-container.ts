@@ -1,11 +1,12 @@
 /** Explains why a container does not run, restarts repeatedly, or is not ready. Pure. */
-import { MESSAGE_PARTS, type Stored } from "@sagong/api";
+import type { Stored } from "@sagong/api";
 import {
+  eventDetailsOf,
   HOST_PROCESS_FORBIDDEN,
   isSentImage,
   isStopRequested,
-  restartPolicyOf,
   RELEASED_BY,
+  restartPolicyOf,
   RUN_REQUEST,
 } from "@sagong/api/extensions";
 import type {
@@ -35,6 +36,7 @@ import type { Symptom } from "./change-relevance.ts";
 import {
   eventsAbout,
   livenessFailure,
+  messageOf,
   probeFailure,
   pullFailure,
   reasonsSince,
@@ -144,7 +146,7 @@ function explainNotStarted(
     nameOf("pod", placed.pod),
     `${VERDICTS.notStarted} ${containerDisplayName(placed)}: ${message || reason}`,
     {
-      field: startFailureField(placed, waiting),
+      field: startFailureField(facts, placed, waiting),
       ...withSetup(setup, preceding.causes ?? []),
       help: setup ? [] : (volumeHelp(placed, [message]) ?? startHelp(facts, placed, waiting)),
     },
@@ -251,12 +253,13 @@ function findPrecedingChange(
 function explainImageFailure(facts: Facts, placed: LocatedContainer, told = ""): Answer {
   const { container, pod, place } = placed;
   const lacksReason = told === `Back-off pulling image "${container.image}"`;
-  const message = (lacksReason ? pullFailure(facts.events(pod), container) : undefined) ?? told;
+  const failure = pullFailure(facts.events(pod), container);
+  const message = (lacksReason ? failure?.message : undefined) ?? told;
   const isNever = container.imagePullPolicy === "Never";
   const image = container.image ?? "";
   const evidence = message ? [message] : [];
   if (isSentImage(image)) {
-    const { reason, help } = explainSentImage(message);
+    const { reason, help } = explainSentImage(eventDetailsOf(failure).cause);
     const text = `${VERDICTS.notStarted} ${containerDisplayName(placed)}: ${reason} ${image}`;
     return problemAnswer(nameOf("pod", pod), text, { field: `${place}.image`, evidence, help });
   }
@@ -305,7 +308,7 @@ function explainCrash(
       ? exitText(last, container)
       : `was ended: its ${probe} probe failed${probeResponseText(killed)}`;
   const reasons = reasonsSince(events, last.startedAt).filter(canKillContainer);
-  const evidence = [...(killed === undefined ? [] : [killed]), ...reasons, ...said];
+  const evidence = [...(killed === undefined ? [] : [killed]), ...reasons.map(messageOf), ...said];
   const symptom = { kind: killed === undefined ? exitSymptom(last) : "probe", evidence } as const;
   const changes = recentChanges(facts, pod, {
     ...crashTimes(last, events),
@@ -464,14 +467,14 @@ function explainUnready(
       {
         field: place,
         ...transientFor(facts, status?.state?.running?.startedAt, hasFailed ? 0 : SETTLED_MS),
-        ...(reasons.length > 0 ? { evidence: reasons } : {}),
+        ...(reasons.length > 0 ? { evidence: reasons.map(messageOf) } : {}),
         help: portHelp(facts, pod, reasons) ?? [],
       },
     );
   }
   const since = ageOf(status?.state?.running?.startedAt, facts.nowMs);
   const text = `has been running for ${since}, but ${containerDisplayName(placed)} does not pass its ${kind === "startupProbe" ? "startup" : "readiness"} probe, ${probeText(probe)}${probeResponseText(failure)}`;
-  const evidence = [...reasons, ...(failure === undefined ? [] : [failure])];
+  const evidence = [...reasons.map(messageOf), ...(failure === undefined ? [] : [failure])];
   return problemAnswer(nameOf("pod", pod), text, {
     field: `${place}.${kind}`,
     evidence,
@@ -481,7 +484,7 @@ function explainUnready(
       status?.state?.running?.startedAt,
       hasFailed ? 0 : Math.max(warmUpMs(probe), MIN_WARM_UP_MS),
     ),
-    help: portHelp(facts, pod, evidence) ?? [
+    help: portHelp(facts, pod, reasons) ?? [
       probeHelp(probe, { failure, container, ...commandsFor(placed) }),
     ],
   });
@@ -490,10 +493,16 @@ function explainUnready(
 /** Matches errors about a container's program. The runtime also fails for mounts and other causes. */
 const ABOUT_COMMAND = /\b(?:exec|executable|command)\b/i;
 
-function startFailureField(placed: LocatedContainer, waiting: ContainerStateWaiting): string {
+function startFailureField(
+  facts: Facts,
+  placed: LocatedContainer,
+  waiting: ContainerStateWaiting,
+): string {
   const { place } = placed;
   const { reason, message = "" } = waiting;
-  if (message.startsWith(MESSAGE_PARTS.annotation)) return "metadata.annotations";
+  const failure = facts.events(placed.pod).findLast((one) => one.message?.endsWith(message));
+  const { field } = eventDetailsOf(failure);
+  if (field !== undefined) return field;
   if (message.includes("runAsNonRoot")) return `${place}.securityContext`;
   if (reason === "CreateContainerConfigError") return `${place}.env`;
   if (reason === "CommandRequired") return `${place}.command`;

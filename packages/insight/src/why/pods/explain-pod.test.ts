@@ -1,3 +1,4 @@
+import { type EventDetails, eventDetailsAnnotations } from "@sagong/api/extensions";
 import type { Container, ContainerStatus, Event, Pod, PodSpec } from "@sagong/api/gen/core-v1";
 import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
@@ -47,6 +48,10 @@ const isOf = (container: string, lastTimestamp: string) => ({
 });
 
 const lineOf = ({ text, field, help = [] }: Answer) => [text, field, ...help];
+
+function detailed(reason: string, message: string, details: EventDetails): Event {
+  return { ...event(reason, message), metadata: { annotations: eventDetailsAnnotations(details) } };
+}
 
 describe("explainPod()", () => {
   it("shows the exit status and last log lines of a crashing container", () => {
@@ -182,21 +187,19 @@ describe("explainPod()", () => {
 
   it.each([
     [
-      "pod default/web of another cluster, process 7 (node) in /b/node-1",
+      { pod: "default/web", process: "process 7 (node) in /b/node-1" },
       "pod default/web of another cluster, process 7 (node) in /b/node-1, uses port 80 on the whole machine: let it listen on its own address there ($POD_IP), or delete it; or let this program use another port",
     ],
     [
-      "process 7 (nginx), no pod's",
+      { process: "process 7 (nginx)" },
       "process 7 (nginx) uses port 80 on the whole machine: stop it; or let this program use another port",
     ],
-    [
-      "process 7 (nginx) outside the cluster",
-      "process 7 (nginx) uses port 80 on the whole machine: stop it; or let this program use another port",
-    ],
-  ])("names the process outside the cluster that holds the port: %s", (who, help) => {
-    const message = `Container main ended because port 80 is taken by ${who}, which listens on 0.0.0.0:80. Pods here`;
+  ])("names the process outside the cluster that holds the port: %j", (who, help) => {
     const terminated = { exitCode: 1, startedAt: "2026-01-01T00:08:00Z" };
-    const taken = { ...event("PortConflict", message), ...isOf("main", "2026-01-01T00:08:01Z") };
+    const taken = {
+      ...detailed("PortConflict", "taken", { ...who, port: "80", address: "0.0.0.0" }),
+      ...isOf("main", "2026-01-01T00:08:01Z"),
+    };
     const namesake = podOf("web");
     const pod = scheduledPod({}, { state: { terminated } });
     expect(explainGivenPod([pod, NODE, taken, namesake]).help).toEqual([help]);
@@ -207,7 +210,11 @@ describe("explainPod()", () => {
     const answered =
       "Port 80 of this pod is answered by pod default/a, which listens on 0.0.0.0:80, so the pod is not ready.";
     const answer = explainGivenPod(
-      [scheduledPod({}, { state: { terminated } }), NODE, event("PortConflict", answered)],
+      [
+        scheduledPod({}, { state: { terminated } }),
+        NODE,
+        detailed("PortConflict", answered, { cause: "PortAnswered" }),
+      ],
       ["Error: no settings"],
     );
     expect(answer.evidence).toEqual(["Error: no settings"]);
@@ -261,17 +268,18 @@ describe("explainPod()", () => {
   });
 
   it.each([
-    ["No node can provide the image: node b does not have it", "no node has", "sagong deploy"],
-    [
-      "No node can provide the image: node b does not answer (connect ECONNREFUSED)",
-      "no node that answers has",
-      "start the nodes",
-    ],
-    ["The node's disk is full: ENOSPC", "the disk of its node is too full for", "free space"],
-  ])("explains an image of sagong deploy when the node says: %s", (message, reason, advice) => {
+    ["NoHolder", "no node has", "sagong deploy"],
+    ["NoAnsweringHolder", "no node that answers has", "start the nodes"],
+    ["DiskFull", "the disk of its node is too full for", "free space"],
+  ])("explains an image of sagong deploy when the node says: %s", (cause, reason, advice) => {
+    const message = "any words";
     const image = `sagong.alt/default/web@sha256:${"a".repeat(64)}`;
     const waiting = { reason: "ErrImagePull", message };
-    const answer = explainGivenPod([scheduledPod({ image }, { state: { waiting } }), NODE]);
+    const answer = explainGivenPod([
+      scheduledPod({ image }, { state: { waiting } }),
+      NODE,
+      detailed("Failed", `Failed to pull image "${image}": ${message}`, { cause }),
+    ]);
     expect(answer.text).toBe(`cannot start its container: ${reason} the image ${image}`);
     expect(answer.evidence).toEqual([message]);
     expect(answer.help?.[0]).toContain(advice);
@@ -283,7 +291,7 @@ describe("explainPod()", () => {
       "Cannot reach https://registry-1.docker.io: getaddrinfo EAI_AGAIN registry-1.docker.io",
     ],
     ["example.com/shop:2", "Cannot reach https://example.com: getaddrinfo ENOTFOUND example.com"],
-    ["example.com/shop:2", "Cannot reach https://example.com: nothing came for 30 s"],
+    ["example.com/shop:2", "Cannot reach https://example.com: ETIMEDOUT: nothing came for 30 s"],
     ["example.com/shop:2", 'Head "https://example.com/v2/": dial tcp 192.0.2.1:443: i/o timeout'],
     [
       "localhost:5000/shop:2",

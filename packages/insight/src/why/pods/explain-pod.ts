@@ -2,7 +2,12 @@
  * Explains why a pod waits, is not ready, restarts repeatedly, has failed, or is not deleted. Pure.
  */
 import { NODES, PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
-import { hasFinished, HOST_PROCESS_FORBIDDEN, WAIT_FOR } from "@sagong/api/extensions";
+import {
+  eventDetailsOf,
+  hasFinished,
+  HOST_PROCESS_FORBIDDEN,
+  WAIT_FOR,
+} from "@sagong/api/extensions";
 import type { Container, Event, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration } from "@sagong/api/meta";
 import { hasEnded, volumeClaimName } from "@sagong/api/types";
@@ -30,7 +35,7 @@ import type { PodsExplainer } from "../services/explain-endpoints.ts";
 import { policiesOf } from "../services/explain-policy.ts";
 import { explainClaim } from "../storage/explain-claim.ts";
 import { transientFor } from "../unobserved-change.ts";
-import { timeOf } from "./container-events.ts";
+import { messageOf, timeOf } from "./container-events.ts";
 import { withDeeperCauses } from "./deeper-causes.ts";
 import {
   explainContainer,
@@ -296,7 +301,7 @@ function explainStartProblems(facts: Facts, pod: Stored<Pod>): readonly Answer[]
   const about = nameOf("pod", pod);
   const failed = facts.events(pod).findLast(({ reason = "" }) => START_EVENTS.includes(reason));
   if (failed && !isSetUpSince(pod, failed)) {
-    const path = explainMissingPath(facts, pod, messageOf(failed));
+    const path = explainMissingPath(facts, pod, failed);
     if (path) return [path];
     if (messageOf(failed).includes("OOM-killed")) return [explainTinyLimit(pod, failed)];
     const isAttached = facts.events(pod).some(({ message }) => message?.startsWith("Multi-Attach"));
@@ -305,7 +310,7 @@ function explainStartProblems(facts: Facts, pod: Stored<Pod>): readonly Answer[]
     const what =
       failed.reason?.includes("Sand") || failed.reason?.includes("Net") ? "network" : "volumes";
     const message = messageOf(failed);
-    const help = missingFolderHelp(pod, message);
+    const help = missingFolderHelp(pod, eventDetailsOf(failed));
     return [
       problemAnswer(about, `cannot start: its ${what} cannot be set up`, {
         evidence: [message],
@@ -331,10 +336,6 @@ function explainTinyLimit(pod: Stored<Pod>, failed: Event): Answer {
     evidence: [messageOf(failed)],
     help: ["a higher memory limit; check its unit, too: Mi, not m or Ki"],
   });
-}
-
-function messageOf({ message, reason }: Event): string {
-  return message ?? reason ?? "";
 }
 
 function explainGates(facts: Facts, pod: Stored<Pod>): Answer {

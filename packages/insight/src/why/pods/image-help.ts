@@ -2,12 +2,10 @@
  * Solutions if an image cannot be pulled because its registry is unreachable or refuses the
  * request. Pure.
  */
-import { MESSAGE_PARTS } from "@sagong/api";
 import { quoteIfNeeded } from "@sagong/base";
 
 /**
- * Messages about unreachable registries from Node.js, from container runtimes (written in Go), and
- * from our own registry client.
+ * Messages about unreachable registries from Node.js, and from container runtimes (written in Go).
  */
 const UNANSWERED = new RegExp(
   [
@@ -15,7 +13,7 @@ const UNANSWERED = new RegExp(
     "connection refused|connection reset by peer|socket hang up",
     "no such host|failure in name resolution|server misbehaving",
     "network is unreachable|no route to host",
-    `i/o timeout|TLS handshake timeout|deadline exceeded|${MESSAGE_PARTS.silence}`,
+    "i/o timeout|TLS handshake timeout|deadline exceeded",
   ].join("|"),
   "i",
 );

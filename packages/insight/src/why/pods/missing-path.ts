@@ -2,22 +2,17 @@
  * Explains a pod whose volume needs a folder, file or device that its node does not have. The node
  * names only the path, in an event. Pure.
  */
-import {
-  MESSAGE_PARTS,
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
-  type Stored,
-} from "@sagong/api";
-import type { Pod, Volume } from "@sagong/api/gen/core-v1";
+import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, type Stored } from "@sagong/api";
+import { eventDetailsOf } from "@sagong/api/extensions";
+import type { Event, Pod, Volume } from "@sagong/api/gen/core-v1";
 import { volumeClaimName } from "@sagong/api/types";
 import { quoteIfNeeded } from "@sagong/base";
 import { type Answer, nameOf, problemAnswer } from "../answer.ts";
 import type { Facts } from "../facts.ts";
 
-/** Messages of the kubelet (`hostPath type check failed: PATH is not a directory`), and `wrongPathText`. */
-const MISSING = new RegExp(
-  `(?:${MESSAGE_PARTS.hostPathCheck} |path ")(.+?)"? (?:is not an? (directory|file|socket file|character device|block device)|does not exist)$`,
-);
+/** The kubelet's messages, such as `hostPath type check failed: PATH is not a directory`. */
+const MISSING =
+  /(?:hostPath type check failed: |path ")(.+?)"? (?:is not an? (directory|file|socket file|character device|block device)|does not exist)$/;
 /** The hostPath types that make the node create a missing path. */
 const CREATED: Readonly<Record<string, string>> = {
   directory: "DirectoryOrCreate",
@@ -33,15 +28,16 @@ interface FoundVolume {
 }
 
 /**
- * `message` comes from a FailedMount event. Returns undefined if the mount failed for another
- * reason.
+ * Returns undefined if the mount failed for another reason.
  */
 export function explainMissingPath(
   facts: Facts,
   pod: Stored<Pod>,
-  message: string,
+  failure: Event,
 ): Answer | undefined {
-  const [, path, kind = "directory"] = MISSING.exec(message) ?? [];
+  const own = eventDetailsOf(failure);
+  const [, ...told] = MISSING.exec(failure.message ?? "") ?? [];
+  const [path, kind = "directory"] = own.expected ? [own.path, own.expected] : told;
   if (path === undefined) return undefined;
   const found = (pod.spec?.volumes ?? [])
     .map((volume, i) => volumeAt(facts, { pod, volume, field: `spec.volumes[${i}]` }, path))

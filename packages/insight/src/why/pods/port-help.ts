@@ -3,57 +3,32 @@
  * machine's network. If one such pod listens on all addresses, it occupies the port for every pod.
  * Pure.
  */
-import { MESSAGE_PARTS, PODS, type Stored } from "@sagong/api";
-import type { Pod } from "@sagong/api/gen/core-v1";
+import { PODS, type Stored } from "@sagong/api";
+import { type EventDetails, eventDetailsOf } from "@sagong/api/extensions";
+import type { Event, Pod } from "@sagong/api/gen/core-v1";
 import type { Facts } from "../facts.ts";
 import { podTemplate } from "./pod-template.ts";
 
-export interface PortHolder {
-  /** Undefined if the program belongs to no pod. */
-  readonly pod?: { readonly namespace: string; readonly name: string } | undefined;
-  readonly port: string;
-  /** Whether the program listens on all addresses, which includes every pod's address. */
-  readonly isEverywhere: boolean;
-  /** The process, if it belongs to no pod of this cluster. */
-  readonly outsider?: string | undefined;
+const EVERYWHERE: readonly string[] = ["0.0.0.0", "::"];
+
+/** False if another program only responds on the container's port. The container then keeps running. */
+export function canKillContainer(event: Event): boolean {
+  return eventDetailsOf(event).cause !== "PortAnswered";
 }
 
-/** Format of the events that port-findings.ts in the node agent writes. Older events say "no pod's". */
-const HOLDER = new RegExp(
-  String.raw`\bby (?:pod ([^\s/]+)/([^\s,]+))?(?: ${MESSAGE_PARTS.otherCluster} )?(process \d+ .*?)?(?:, no pod's| ${MESSAGE_PARTS.outsideCluster})?${MESSAGE_PARTS.listensOn} (\S+):(\d+)`,
-);
-const EVERYWHERE: readonly string[] = ["0.0.0.0", "[::]"];
-
-/**
- * Matches the event about another program that responds on the container's port. The container then
- * keeps running but is not ready.
- */
-const ANSWERED = new RegExp(String.raw`^Port \d+ ${MESSAGE_PARTS.portAnswered} `);
-
-export function canKillContainer(message: string): boolean {
-  return !ANSWERED.test(message);
-}
-
-/** Parses an event's message. Undefined if it names no program. */
-export function parsePortHolder(message: string): PortHolder | undefined {
-  const [, namespace, name, outsider, address, port] = HOLDER.exec(message) ?? [];
-  if (!address || !port || (!name && !outsider)) return undefined;
-  const isEverywhere = EVERYWHERE.includes(address);
-  const pod = namespace && name ? { pod: { namespace, name } } : {};
-  return { ...pod, port, isEverywhere, ...(outsider ? { outsider } : {}) };
-}
-
-/** Undefined if the messages are not about an occupied port. */
+/** Undefined if no event names the program that has the port. */
 export function portHelp(
   facts: Facts,
   pod: Stored<Pod>,
-  messages: readonly string[],
+  events: readonly Event[],
 ): readonly string[] | undefined {
-  const holder = messages.map(parsePortHolder).findLast((one) => one !== undefined);
+  const holder = events.map(eventDetailsOf).findLast((one) => one.pod ?? one.process);
   if (!holder) return undefined;
-  if (!holder.pod || holder.outsider !== undefined) return externalProcessHelp(holder);
-  const { port, isEverywhere } = holder;
-  const { namespace, name } = holder.pod;
+  const { port, address = "" } = holder;
+  const isEverywhere = EVERYWHERE.includes(address);
+  if (holder.process !== undefined)
+    return isEverywhere ? externalProcessHelp(holder) : [OWN_ADDRESS];
+  const [namespace = "", name = ""] = holder.pod?.split("/") ?? [];
   const there = facts.find(PODS, { namespace, name });
   if (there === undefined) return undefined;
   const who = `pod/${name}${namespace === pod.metadata.namespace ? "" : ` of ${namespace}`}`;
@@ -73,14 +48,8 @@ export function portHelp(
 }
 
 /** Solutions for programs on this machine that the cluster cannot stop. */
-function externalProcessHelp({
-  pod,
-  port,
-  outsider = "",
-  isEverywhere,
-}: PortHolder): readonly string[] {
-  const who = pod ? `pod ${pod.namespace}/${pod.name} of another cluster, ${outsider},` : outsider;
-  if (!isEverywhere) return [OWN_ADDRESS];
+function externalProcessHelp({ pod, port, process }: EventDetails): readonly string[] {
+  const who = pod ? `pod ${pod} of another cluster, ${process},` : process;
   const there = pod ? "let it listen on its own address there ($POD_IP), or delete it" : "stop it";
   return [
     `${who} uses port ${port} on the whole machine: ${there}; or let this program use another port`,

@@ -1,4 +1,5 @@
 import { CONFIG_MAPS, PODS, SECRETS } from "@sagong/api";
+import { eventDetailsAnnotations } from "@sagong/api/extensions";
 import type { Event, Pod } from "@sagong/api/gen/core-v1";
 import { changedFields } from "@sagong/api/patch";
 import { nodeOf, podOf } from "@sagong/scheduler/testing";
@@ -80,7 +81,9 @@ it("does not suggest an undo if the container exited because of a port conflict"
   const taken = {
     apiVersion: "v1",
     kind: "Event",
-    metadata: {},
+    metadata: {
+      annotations: eventDetailsAnnotations({ pod: "default/old", address: "0.0.0.0", port: "80" }),
+    },
     involvedObject: { name: "web" },
     reason: "PortConflict",
     message:

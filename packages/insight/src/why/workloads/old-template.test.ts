@@ -1,5 +1,6 @@
 /** Tests pods from an outdated template: what they block, and how to remove them. */
 import { DEPLOYMENTS, type KubeObject, PODS, STATEFUL_SETS } from "@sagong/api";
+import { eventDetailsAnnotations } from "@sagong/api/extensions";
 import type { Event, Pod } from "@sagong/api/gen/core-v1";
 import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
@@ -52,11 +53,11 @@ function pod(name: string, metadata: object, status: Pod["status"]): KubeObject 
   } as KubeObject;
 }
 
-const taken = (pod: string, by: string): KubeObject =>
+const taken = (pod: string, by: string, address = "0.0.0.0"): KubeObject =>
   ({
     apiVersion: "v1",
     kind: "Event",
-    metadata: {},
+    metadata: { annotations: eventDetailsAnnotations({ pod: by, address, port: "80" }) },
     involvedObject: { name: pod },
     reason: "PortConflict",
     message: `Container main ended because port 80 is taken by pod ${by}. Pods here share`,
@@ -93,7 +94,7 @@ describe("explainPod()", () => {
 
   it("says how to remove an old pod that blocks its replacement's port", () => {
     const old = pod("web-1-x", ownerMetadata("ReplicaSet", "web-1"), READY);
-    const event = taken("web-2-x", "default/web-1-x, which listens on 0.0.0.0:80");
+    const event = taken("web-2-x", "default/web-1-x");
     expect(helpOf(explainFirstObject(DEPLOYMENTS, { objects: [...rollout, old, event] }))).toEqual([
       "so that the new pod gets port 80, which pod/web-1-x of the older template uses on all addresses (until then no pod answers): kubectl scale replicaset/web-1 -n default --replicas=0",
     ]);
@@ -102,29 +103,33 @@ describe("explainPod()", () => {
   it.each([
     [
       "a pod of its own template listens on all addresses",
-      "default/web-2-y, which listens on 0.0.0.0:80",
+      "default/web-2-y",
+      "0.0.0.0",
       "let the program listen on $POD_IP (in a command: $(POD_IP)), and not on 0.0.0.0 or ::",
     ],
     [
       "another pod listens on its own address",
-      "default/other, which listens on 127.64.0.9:80",
+      "default/other",
+      "127.64.0.9",
       "let the program listen on $POD_IP (in a command: $(POD_IP)), and not on 0.0.0.0 or ::",
     ],
     [
       "another pod listens on all addresses",
-      "default/other, which listens on [::]:80",
+      "default/other",
+      "::",
       "let pod/other listen on its own address, $POD_IP: it uses port 80 on the addresses of all pods",
     ],
     [
       "the port's previous holder is gone",
-      "default/gone, which listens on 0.0.0.0:80",
+      "default/gone",
+      "0.0.0.0",
       "wait for the next start: pod/gone, which had port 80, is gone",
     ],
-  ])("says how to free the port when %s", (_, by, help) => {
+  ])("says how to free the port when %s", (_, by, address, help) => {
     const others = [
       pod("web-2-y", ownerMetadata("ReplicaSet", "web-2"), READY),
       pod("other", {}, READY),
-      taken("web-2-x", by),
+      taken("web-2-x", by, address),
     ];
     const objects = [fresh, ...rollout.filter((one) => one !== fresh), ...others];
     expect(explainFirstObject(PODS, { objects }).help).toEqual([help]);

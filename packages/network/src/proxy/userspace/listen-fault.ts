@@ -1,7 +1,6 @@
 /**
  * Builds the event message for a service address that cannot be opened. The message suggests a fix.
  */
-import { MESSAGE_PARTS } from "@sagong/api";
 import { errorText, hasCode } from "@sagong/base";
 import { PLATFORM } from "@sagong/base/real";
 import type { ListenAddress } from "./listen-places.ts";
@@ -20,7 +19,7 @@ export function describeListenError(
   if (hasCode(error, "EACCES")) {
     if (port >= PRIVILEGED_PORTS) return `${start}the system does not permit it`;
     return platform === "linux"
-      ? `${start}ports below ${PRIVILEGED_PORTS} need root; "sysctl -w net.ipv4.ip_unprivileged_port_start=${Math.min(port, DNS_PORT)}"${MESSAGE_PARTS.asRoot} allows them for all users`
+      ? `${start}ports below ${PRIVILEGED_PORTS} need root; "sysctl -w net.ipv4.ip_unprivileged_port_start=${Math.min(port, DNS_PORT)}", as root, allows them for all users`
       : `${start}ports below ${PRIVILEGED_PORTS} need root; choose a higher port`;
   }
   if (hasCode(error, "EADDRINUSE"))
@@ -46,5 +45,5 @@ function permissionHint(
     family === "IPv6"
       ? `ip addr add ${address}/128 dev lo`
       : `ip route add local ${address} dev lo`;
-  return `"${command}"${MESSAGE_PARTS.asRoot} adds it`;
+  return `"${command}", as root, adds it`;
 }

@@ -152,7 +152,7 @@ export class ContainerLifecycle {
       });
       const isOfImage = error instanceof MissingImageError;
       const message = `Error: ${isOfImage ? error.reason : error.message}`;
-      event({ container, type: "Warning", reason: "Failed", message });
+      event({ container, type: "Warning", reason: "Failed", message, details: error.details });
     }
   }
 

@@ -2,7 +2,6 @@
  * Applies Docker's restart rules to pods with the annotation `sagong.dev/restart-policy`. The
  * counts are stored in container annotations, so they survive an agent restart. Pure.
  */
-import { MESSAGE_PARTS } from "@sagong/api";
 import {
   RESTART_POLICY,
   RESTART_POLICY_FORMS,
@@ -103,8 +102,10 @@ export function dockerRestartAnnotations(
 ): Readonly<Record<string, string>> {
   const text = pod.metadata.annotations?.[RESTART_POLICY];
   if (text !== undefined && !restartPolicyOf(pod)) {
-    const message = `${MESSAGE_PARTS.annotation}${RESTART_POLICY}: ${JSON.stringify(text)} is invalid, expected ${RESTART_POLICY_FORMS}`;
-    throw new RuntimeError("CreateContainerConfigError", message);
+    const message = `annotation ${RESTART_POLICY}: ${JSON.stringify(text)} is invalid, expected ${RESTART_POLICY_FORMS}`;
+    throw new RuntimeError("CreateContainerConfigError", message, {
+      details: { field: "metadata.annotations" },
+    });
   }
   if (!dockerPolicyOf(pod, container)) return {};
   // A requested start resets the delay and the counts.

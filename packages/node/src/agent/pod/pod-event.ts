@@ -1,3 +1,4 @@
+import type { EventDetails } from "@sagong/api/extensions";
 import type { Container, ObjectReference, Pod } from "@sagong/api/gen/core-v1";
 
 /** An event about a pod or one of its containers. */
@@ -6,6 +7,7 @@ export interface PodEvent {
   readonly type: "Normal" | "Warning";
   readonly reason: string;
   readonly message: string;
+  readonly details?: EventDetails | undefined;
   /** Time at which the reported state began, if that was before the event. */
   readonly sinceMs?: number | undefined;
 }

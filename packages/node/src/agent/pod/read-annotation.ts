@@ -1,5 +1,4 @@
 /** Reads the annotations that change how a pod's containers are created. Pure. */
-import { MESSAGE_PARTS } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import { RuntimeError } from "../runtime/runtime.ts";
@@ -20,7 +19,10 @@ export function readContainerAnnotation<T>(
   try {
     return parse(text);
   } catch (cause) {
-    const message = `${MESSAGE_PARTS.annotation}${key}: ${errorText(cause)}`;
-    throw new RuntimeError("CreateContainerConfigError", message, { cause });
+    const message = `annotation ${key}: ${errorText(cause)}`;
+    throw new RuntimeError("CreateContainerConfigError", message, {
+      cause,
+      details: { field: "metadata.annotations" },
+    });
   }
 }

@@ -106,11 +106,12 @@ export class NodePods {
     this.#ports = new PortWatch({
       ...dependencies,
       pods: () => [...this.#workers.values()].flatMap(({ serving }) => serving ?? []),
-      event: (pod, { reason, message, container }) =>
+      event: (pod, { reason, message, details, container }) =>
         this.#recordEvent(pod, {
           container: { name: container },
           type: "Warning",
           reason,
+          details,
           message,
         }),
       onChange: (uid) => this.#workers.get(uid)?.requestSync(),

@@ -19,7 +19,7 @@ import type { NodeDevices } from "../devices/node-devices.ts";
 import { machineCredentials } from "../pod/images/machine-credentials.ts";
 import type { PodSources } from "../pod/node-context.ts";
 import { RuntimeError } from "../runtime/runtime.ts";
-import { failureText } from "../sent-images/failure-text.ts";
+import { failureCause, failureText } from "../sent-images/failure-text.ts";
 import type { SentImages } from "../sent-images/sent-images.ts";
 import type { NodeStorage } from "../storage/node-storage.ts";
 import type { HostProcessGate } from "./host-process-gate.ts";
@@ -89,7 +89,10 @@ export function podReferences(namespace: string, parts: PodReferencesParts): Pod
     fetchSentImage: (name) =>
       parts.sentImages.fetch(name).catch((error: unknown) => {
         signal.throwIfAborted();
-        throw new RuntimeError("ErrImagePull", failureText(error), { cause: error });
+        throw new RuntimeError("ErrImagePull", failureText(error), {
+          cause: error,
+          details: { cause: failureCause(error) },
+        });
       }),
     secret: (name): Promise<Secret | undefined> =>
       ifFound(client.get(SECRETS, { namespace, name }, { signal })),

@@ -5,6 +5,7 @@
  * and has no `images`. The arguments and results of the operations are in `model/`.
  */
 import type { Duplex } from "node:stream";
+import type { EventDetails } from "@sagong/api/extensions";
 import type { ImageService } from "./image-service.ts";
 import type { ContainerChange, ContainerConfig } from "./model/container-config.ts";
 import type { ContainerState, ContainerUsage } from "./model/container-state.ts";
@@ -172,9 +173,16 @@ export interface RuntimeFeatures {
 export class RuntimeError extends Error {
   override readonly name: string = "RuntimeError";
   readonly reason: string;
+  /** For the event that reports this error. */
+  readonly details: EventDetails | undefined;
 
-  constructor(reason: string, message: string, options?: ErrorOptions) {
+  constructor(
+    reason: string,
+    message: string,
+    { details, ...options }: ErrorOptions & { readonly details?: EventDetails | undefined } = {},
+  ) {
     super(message, options);
+    this.details = details;
     this.reason = reason;
   }
 }

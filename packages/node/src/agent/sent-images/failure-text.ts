@@ -1,12 +1,25 @@
-import { MESSAGE_PARTS } from "@sagong/api";
+import type { SentImageCause } from "@sagong/api/extensions";
 import { errorText, hasCode } from "@sagong/base";
-import { DiskFullError } from "../../images/image-error.ts";
+import { DiskFullError, ImageError, type ImageErrorReason } from "../../images/image-error.ts";
+
+/** An error whose cause `sagong why` explains. */
+export class SentImageError extends ImageError {
+  readonly code: SentImageCause;
+
+  constructor(reason: ImageErrorReason, code: SentImageCause, message: string) {
+    super(reason, message);
+    this.code = code;
+  }
+}
+
+export function failureCause(error: unknown): SentImageCause | undefined {
+  if (isDiskFull(error)) return "DiskFull";
+  return error instanceof SentImageError ? error.code : undefined;
+}
 
 /** The message of an error. A full disk is named first, whichever step has met it. */
 export function failureText(error: unknown): string {
-  return isDiskFull(error)
-    ? `The node's ${MESSAGE_PARTS.diskFull}: ${errorText(error)}`
-    : errorText(error);
+  return isDiskFull(error) ? `The node's disk is full: ${errorText(error)}` : errorText(error);
 }
 
 export function isDiskFull(error: unknown): boolean {

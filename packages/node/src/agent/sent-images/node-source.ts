@@ -3,7 +3,6 @@
  * caller checks all content against its digest.
  */
 import type { IncomingMessage } from "node:http";
-import { MESSAGE_PARTS } from "@sagong/api";
 import { imageActionPath } from "@sagong/api/extensions";
 import { type Clock, errorText } from "@sagong/base";
 import { type AgentAddress, type NodeClient, requestAgent } from "@sagong/client/agent";
@@ -76,7 +75,7 @@ export class NodeSource implements ImageSource {
     } catch (error) {
       outer.throwIfAborted();
       const why = errorText(late.signal.aborted ? silence : error);
-      throw new NoConnectionError(`${this.host} ${MESSAGE_PARTS.noAnswer} (${why})`);
+      throw new NoConnectionError(`${this.host} does not answer (${why})`);
     } finally {
       timer.cancel();
     }

@@ -7,27 +7,28 @@
  * I2. `read` gives only the blobs of a sent image, and none of the machine's other images.
  */
 import type { Readable } from "node:stream";
-import { ifFound, MESSAGE_PARTS, NAMESPACES } from "@sagong/api";
+import { ifFound, NAMESPACES } from "@sagong/api";
 import {
   isExpiredImage,
   isKeptImage,
   type MissingBlob,
   parseSentImage,
   type SentBlob,
+  type SentImageCause,
 } from "@sagong/api/extensions";
 import type { Namespace } from "@sagong/api/gen/core-v1";
 import type { Clock, Random } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { NodeClient } from "@sagong/client/agent";
 import { hostPlatform, platformText } from "../../images/format/platform.ts";
-import { ImageError } from "../../images/image-error.ts";
+import { ImageError, NoConnectionError } from "../../images/image-error.ts";
 import type { ImageSource } from "../../images/pull/image-source.ts";
 import { pullFromSource } from "../../images/pull/pull-image.ts";
 import type { ImageStore } from "../../images/store/image-store.ts";
 import { requireSpace } from "../../images/store/require-space.ts";
 import type { LocalImages } from "../runtime/image-service.ts";
 import type { ContainerRuntime } from "../runtime/runtime.ts";
-import { failureText } from "./failure-text.ts";
+import { failureText, SentImageError } from "./failure-text.ts";
 import { findHolders } from "./find-holders.ts";
 import { type BlobUpload, receiveBlob } from "./receive-blob.ts";
 
@@ -48,7 +49,7 @@ interface RunningUpload {
   readonly ended: Promise<void>;
 }
 
-const NO_STORE = `This node cannot take images ${MESSAGE_PARTS.needsRegistry}, because it runs containers with containerd or CRI-O, or as host processes. Push the image to a registry, and use that name`;
+const NO_STORE = `This node cannot take images without a registry, because it runs containers with containerd or CRI-O, or as host processes. Push the image to a registry, and use that name`;
 
 export class SentImages {
   readonly #nodeName: string;
@@ -149,7 +150,7 @@ export class SentImages {
     const handlers = [runtime, ...(runtime.handlers?.values() ?? [])];
     const [local] = handlers.flatMap(({ images }) => images?.local ?? []);
     if (local) return local;
-    throw new ImageError("unsupported", NO_STORE);
+    throw new SentImageError("unsupported", "NeedsRegistry", NO_STORE);
   }
 
   /**
@@ -164,6 +165,7 @@ export class SentImages {
 
   async #pullFromNodes(store: ImageStore, image: string): Promise<void> {
     const failures: string[] = [];
+    let cause: SentImageCause = "NoHolder";
     const search = { ...this.#dependencies, self: this.#nodeName, signal: this.#closing.signal };
     for await (const answer of findHolders(image, search)) {
       try {
@@ -172,12 +174,13 @@ export class SentImages {
       } catch (error) {
         // Another node does not help if the trouble is on this one.
         if (!(error instanceof ImageError) || error.reason === "refused") throw error;
+        if (error instanceof NoConnectionError) cause = "NoAnsweringHolder";
         failures.push(failureText(error));
       }
     }
     const reasons =
       failures.length === 0 ? "there is no other node" : failures.toSorted().join("; ");
-    throw new ImageError("not-found", `${MESSAGE_PARTS.noImageSource} the image: ${reasons}`);
+    throw new SentImageError("not-found", cause, `No node can provide the image: ${reasons}`);
   }
 
   async #pull(store: ImageStore, image: string, source: ImageSource): Promise<void> {
@@ -193,8 +196,9 @@ async function requireOwnPlatform(store: ImageStore, image: string): Promise<voi
   const { config } = await store.openImage(found.target, own, image);
   const { os = own.os, architecture = own.architecture } = config;
   if (os === own.os && architecture === own.architecture) return;
-  throw new ImageError(
+  throw new SentImageError(
     "refused",
-    `The image ${MESSAGE_PARTS.imagePlatform} ${os}/${architecture}, but this node has ${platformText(own)}`,
+    "WrongPlatform",
+    `The image is made for ${os}/${architecture}, but this node has ${platformText(own)}`,
   );
 }

@@ -1,5 +1,4 @@
 /** Finds the log file for a container's current or previous attempt on this node. */
-import { MESSAGE_PARTS } from "@sagong/api";
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 import type { RunIdentity } from "@sagong/client/agent";
 import { findPod, type PodLookup, type PodRequest } from "../find-pod.ts";
@@ -54,7 +53,7 @@ export async function findContainerLog(
     if (previous) return { error: `previous terminated ${about} not found` };
     // The runtime can have lost the container, for example after the store was restored from a
     // backup.
-    if (terminated) return { error: `${about} ${MESSAGE_PARTS.logsAreGone}` };
+    if (terminated) return { error: `${about} has ended, and its logs no longer exist` };
     return { error: `${about} is waiting to start: ${waitingReason(pod, container)}` };
   }
   const isRunning = async (): Promise<boolean> => {

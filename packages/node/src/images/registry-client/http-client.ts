@@ -6,7 +6,6 @@ import http, { type ClientRequest, type IncomingMessage } from "node:http";
 import https from "node:https";
 import type { Socket } from "node:net";
 import { pipeline, type Readable } from "node:stream";
-import { MESSAGE_PARTS } from "@sagong/api";
 import { type Clock, errorText } from "@sagong/base";
 import {
   CONNECT_OPTIONS,
@@ -123,7 +122,7 @@ export class HttpClient {
         resolve(answer);
       });
       sent.setTimeout(SILENCE_MS_MAX, () =>
-        sent.destroy(new Error(`${MESSAGE_PARTS.silence} ${SILENCE_MS_MAX / 1000} s`)),
+        sent.destroy(new Error(`ETIMEDOUT: nothing came for ${SILENCE_MS_MAX / 1000} s`)),
       );
       sent.on("socket", (socket) => setConnectTimeout(socket, this.#connectLimit));
       sent.on("error", (error) =>

@@ -2,6 +2,7 @@
  * Makes a container's image available before the container is created, according to its pull
  * policy, and reports the same events as the kubelet (pkg/kubelet/images/image_manager.go).
  */
+import { parseSentImage, type SentImageCause } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import type { ImageService, RuntimeImage } from "../../runtime/image-service.ts";
 import { RuntimeError } from "../../runtime/runtime.ts";
@@ -90,7 +91,9 @@ async function ensureSentImage(
     event({ container, type: "Normal", reason, message });
   try {
     const refusal = sentImageRefusal(name, pod.metadata.namespace ?? "");
-    if (refusal !== undefined) throw new RuntimeError("ErrImagePull", refusal);
+    const cause = parseSentImage(name) && ("OtherNamespace" satisfies SentImageCause);
+    if (refusal !== undefined)
+      throw new RuntimeError("ErrImagePull", refusal, { details: { cause } });
     const isPresent = (await images.imageStatus(name)) !== undefined;
     if (!isPresent) report("Pulling", `Pulling image "${name}" from other nodes`);
     await sources.fetchSentImage?.(name);
@@ -163,6 +166,12 @@ function reportImageError(
   const message = isName
     ? error.message
     : `Failed to pull image "${container.image}": ${error.message}`;
-  event({ container, type: "Warning", reason: isName ? "InspectFailed" : reason, message });
+  event({
+    container,
+    type: "Warning",
+    reason: isName ? "InspectFailed" : reason,
+    message,
+    details: error.details,
+  });
   return new MissingImageError(error.reason, error.message, { cause: error });
 }

@@ -1,5 +1,4 @@
 /** Rules for the images that `sagong deploy` has sent: who may use them, and how long they stay. */
-import { MESSAGE_PARTS } from "@sagong/api";
 import { isSentImage, parseSentImage, SENT_IMAGES_HOST } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { parseImageReference, storedName } from "../../../images/format/image-reference.ts";
@@ -22,7 +21,7 @@ export function sentImageRefusal(name: string, namespace: string): string | unde
   const sent = parseSentImage(name);
   if (!sent) return `The name is incomplete, expected ${SENT_IMAGES_HOST}/NAMESPACE/NAME@sha256:…`;
   if (sent.namespace === namespace) return undefined;
-  return `${MESSAGE_PARTS.imageOwner} ${sent.namespace} may use this image, and the pod is in ${namespace}`;
+  return `Only pods of the namespace ${sent.namespace} may use this image, and the pod is in ${namespace}`;
 }
 
 /** Whether the image is on the node only because it was sent. Pods cannot use it by its id. */

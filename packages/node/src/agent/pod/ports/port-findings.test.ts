@@ -1,6 +1,5 @@
-import { parsePortHolder } from "@sagong/insight/why";
 import { describe, expect, it } from "vitest";
-import { parseAddressInUse, checkPort, portInUseMessage } from "./port-findings.ts";
+import { checkPort, holderDetails, parseAddressInUse, portInUseMessage } from "./port-findings.ts";
 
 describe("parseAddressInUse()", () => {
   it.each<[string, string, number | undefined]>([
@@ -55,42 +54,38 @@ describe("portInUseMessage() and judgePort()", () => {
     ["0.0.0.0", true],
     ["::", true],
     ["127.64.0.2", false],
-  ])(
-    "name a pod that listens on %s, in a message that `sagong why` can parse",
-    (address, isEverywhere) => {
-      const holders = [holder(address)];
-      const port = { port: 80, protocol: "TCP", container: "main", isHostPort: false } as const;
-      const self = { uid: "self", ip: "127.64.0.3" };
-      for (const message of [
-        portInUseMessage("main", { port: 80 }, { holders, ip: self.ip }),
-        checkPort(port, holders, self)?.message ?? "",
-      ]) {
-        const pod = { namespace: "shop", name: "greedy" };
-        expect(parsePortHolder(message)).toEqual({ pod, port: "80", isEverywhere });
-        expect(message.includes("--network=pods")).toBe(isEverywhere);
-      }
-    },
-  );
+  ])("name a pod that listens on %s, also in the event's details", (address, isEverywhere) => {
+    const holders = [holder(address)];
+    const port = { port: 80, protocol: "TCP", container: "main", isHostPort: false } as const;
+    const self = { uid: "self", ip: "127.64.0.3" };
+    const details = { cause: "PortAnswered", pod: "shop/greedy", port: "80", address };
+    expect(checkPort(port, holders, self)?.details).toEqual(details);
+    for (const message of [
+      portInUseMessage("main", { port: 80 }, { holders, ip: self.ip }),
+      checkPort(port, holders, self)?.message ?? "",
+    ]) {
+      expect(message).toContain("by pod shop/greedy, which listens on");
+      expect(message.includes("--network=pods")).toBe(isEverywhere);
+    }
+  });
 
   it.each([
     [
       { ...holder("0.0.0.0"), outsider: { pid: 7, program: "node", nodeFolder: "/b/node-1" } },
       {
-        pod: { namespace: "shop", name: "greedy" },
-        outsider: "process 7 (node) in /b/node-1",
+        pod: "shop/greedy",
+        process: "process 7 (node) in /b/node-1",
       },
     ],
     [
       { address: "0.0.0.0", pod: undefined, outsider: { pid: 7, program: "nginx: main, x" } },
-      { outsider: "process 7 (nginx: main, x)" },
+      { process: "process 7 (nginx: main, x)" },
     ],
-  ])(
-    "name a process outside the cluster, in a message that `sagong why` can parse: %j",
-    (one, told) => {
-      const message = portInUseMessage("main", { port: 80 }, { holders: [one], ip: "127.64.0.3" });
-      expect(parsePortHolder(message)).toEqual({ ...told, port: "80", isEverywhere: true });
-    },
-  );
+  ])("name a process outside the cluster: %j", (one, told) => {
+    const message = portInUseMessage("main", { port: 80 }, { holders: [one], ip: "127.64.0.3" });
+    expect(message).toContain(told.process);
+    expect(holderDetails(one, 80)).toEqual({ ...told, port: "80", address: "0.0.0.0" });
+  });
 
   it("name the cluster's proxy, and the flag that frees the port", () => {
     const outsider = { pid: 7, program: "sagong proxy" };
@@ -98,7 +93,6 @@ describe("portInUseMessage() and judgePort()", () => {
     const message = portInUseMessage("main", { port: 80 }, { holders, ip: "127.64.0.3" });
     expect(message).toContain("by process 7 (sagong proxy), which listens on 127.64.64.1:80");
     expect(message).toContain("sagong start --network=pods");
-    expect(parsePortHolder(message)).toMatchObject({ outsider: "process 7 (sagong proxy)" });
   });
 
   it("blame the pod that listens on all addresses", () => {

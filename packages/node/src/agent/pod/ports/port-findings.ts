@@ -3,7 +3,7 @@
  * under the process runtime share the machine's network, so a process that listens on all addresses
  * answers for every pod. Pure.
  */
-import { MESSAGE_PARTS } from "@sagong/api";
+import type { EventDetails } from "@sagong/api/extensions";
 import { hostAndPort } from "@sagong/base";
 import type { PortOwner } from "../../runtime/model/port-holders.ts";
 import type { WatchedPort } from "./watched-ports.ts";
@@ -20,6 +20,7 @@ export interface PortProblem {
   readonly port: number;
   readonly container: string;
   readonly message: string;
+  readonly details?: EventDetails | undefined;
 }
 
 const ANY: readonly string[] = ["0.0.0.0", "::"];
@@ -37,7 +38,8 @@ export function checkPort(
       reason: "PortConflict",
       port,
       container,
-      message: `Port ${port} ${MESSAGE_PARTS.portAnswered} ${holderText(other, port)}, so the pod is not ready. ${conflictAdvice(other, ip)}`,
+      message: `Port ${port} of this pod is answered by ${holderText(other, port)}, so the pod is not ready. ${conflictAdvice(other, ip)}`,
+      details: { cause: "PortAnswered", ...holderDetails(other, port) },
     };
   }
   const open = holders.find(({ address }) => ANY.includes(address));
@@ -85,19 +87,28 @@ export function portInUseMessage(
   return holder ? `${ended}${who}. ${adviceForHolder(holder)}` : ended;
 }
 
-/** Text such as `pod default/a, which listens on 0.0.0.0:8080`. `sagong why` parses it. */
+/** Text such as `pod default/a, which listens on 0.0.0.0:8080`. */
 export function holderText(holder: PortOwner, port: number): string {
-  return `${ownerText(holder)}${MESSAGE_PARTS.listensOn} ${formatListenAddress(holder, port)}`;
+  return `${ownerText(holder)}, which listens on ${formatListenAddress(holder, port)}`;
+}
+
+export function holderDetails({ address, pod, outsider }: PortOwner, port: number): EventDetails {
+  return {
+    port: String(port),
+    address,
+    pod: pod && `${pod.namespace}/${pod.name}`,
+    process:
+      outsider &&
+      `process ${outsider.pid} (${outsider.program})${pod ? ` in ${outsider.nodeFolder}` : ""}`,
+  };
 }
 
 function ownerText({ pod, outsider }: PortOwner): string {
   const process = outsider && `process ${outsider.pid} (${outsider.program})`;
   if (!pod && process && isSagongProcess(outsider)) return process;
-  if (!pod) return `${process ?? "a process"} ${MESSAGE_PARTS.outsideCluster}`;
+  if (!pod) return `${process ?? "a process"} outside the cluster`;
   const name = `pod ${pod.namespace}/${pod.name}`;
-  return process
-    ? `${name} ${MESSAGE_PARTS.otherCluster} ${process} in ${outsider.nodeFolder}`
-    : name;
+  return process ? `${name} of another cluster, ${process} in ${outsider.nodeFolder}` : name;
 }
 
 /**

@@ -13,10 +13,11 @@ import type { PortOwner } from "../../runtime/model/port-holders.ts";
 import type { ContainerRuntime } from "../../runtime/runtime.ts";
 import {
   checkPort,
+  holderDetails,
   holderText,
-  type PortProblem,
   type PortInUse,
   portInUseMessage,
+  type PortProblem,
 } from "./port-findings.ts";
 import { type WatchedPort, watchedPorts } from "./watched-ports.ts";
 
@@ -36,7 +37,7 @@ export interface PortWatchDependencies {
   readonly services: () => readonly Service[];
   readonly event: (
     pod: Pod,
-    finding: Pick<PortProblem, "reason" | "message" | "container">,
+    finding: Pick<PortProblem, "reason" | "message" | "container" | "details">,
   ) => void;
   /** Called when the result of `findConflictingContainers` for the pod has changed. */
   readonly onChange: (uid: string) => void;
@@ -141,7 +142,8 @@ export class PortWatch {
     const isInPod = holders.length > others.length;
     const found = { holders: others, ip: sandbox.ip, isInPod };
     const message = portInUseMessage(container, { ...inUse, port }, found);
-    event(pod, { reason: "PortConflict", container, message });
+    const details = others[0] && port !== undefined ? holderDetails(others[0], port) : undefined;
+    event(pod, { reason: "PortConflict", container, message, details });
   }
 
   /** Waits for a check that starts after this call: a running check may have read the ports earlier. */

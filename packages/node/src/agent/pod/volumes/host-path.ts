@@ -3,7 +3,6 @@
  * Without a type, a missing path becomes a folder, as containerd and CRI-O create it.
  */
 import { existsSync, mkdirSync, type Stats, statSync, writeFileSync } from "node:fs";
-import { MESSAGE_PARTS } from "@sagong/api";
 import type { HostPathVolumeSource } from "@sagong/api/gen/core-v1";
 import { errorText, hasCode } from "@sagong/base";
 import { VolumeError } from "./volume-context.ts";
@@ -35,7 +34,7 @@ export function prepareHostPath({ path, type = "" }: HostPathVolumeSource): void
   const stats = statSync(path, { throwIfNoEntry: false });
   if (!stats && kind.make) return createOrThrow(kind.make, path);
   if (!stats || !kind.is(stats)) {
-    throw new VolumeError(`${MESSAGE_PARTS.hostPathCheck} ${path} is not ${kind.name}`);
+    throw new VolumeError(`hostPath type check failed: ${path} is not ${kind.name}`);
   }
 }
 

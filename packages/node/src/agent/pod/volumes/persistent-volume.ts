@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { type Stored, wrongPathText } from "@sagong/api";
+import type { Stored } from "@sagong/api";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { csiVolumeOf, mountOptionsOf } from "@sagong/api/types";
 import { isMounted } from "../../runtime/mounts.ts";
@@ -113,7 +113,7 @@ async function resolveVolumePath(
   const stats = statSync(path, { throwIfNoEntry: false });
   if (spec.volumeMode === "Block") {
     if (stats?.isBlockDevice()) return path;
-    throw new VolumeError(wrongPathText(name, path, "block device"));
+    throw wrongPathError(name, path, "block device");
   }
   if (stats?.isBlockDevice()) {
     const target = join(dirname(link), DEVICES_FOLDER, name);
@@ -121,7 +121,7 @@ async function resolveVolumePath(
     await sources.mountDevice({ ...source, pod, target, isReadOnly, group });
     return target;
   }
-  if (!stats?.isDirectory()) throw new VolumeError(wrongPathText(name, path, "directory"));
+  if (!stats?.isDirectory()) throw wrongPathError(name, path, "directory");
   applyFolderOptions(volume, link);
   // The volume's path may be a link, and applyFsGroup follows none.
   if (group && !isReadOnly && !isReadOnlyLink(link))
@@ -146,4 +146,9 @@ function applyFolderOptions(volume: Stored<PersistentVolume>, link: string): voi
 
 function hasObjectField(spec: object, key: string): boolean {
   return typeof Object.entries(spec).find(([name]) => name === key)?.[1] === "object";
+}
+
+function wrongPathError(volume: string, path: string, expected: string): VolumeError {
+  const message = `persistentvolume "${volume}": path "${path}" is not a ${expected}`;
+  return new VolumeError(message, { details: { path, expected } });
 }

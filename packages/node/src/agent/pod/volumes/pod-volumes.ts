@@ -2,9 +2,8 @@
  * Manages one pod's volumes. Creates them before the containers start, and later updates config
  * maps, secrets and similar volumes. If one volume fails, the others are still updated.
  */
-import { mountFailureText } from "@sagong/api";
 import type { Clock } from "@sagong/base";
-import type { PodEventSink } from "../pod-event.ts";
+import type { PodEvent, PodEventSink } from "../pod-event.ts";
 import type { PodObservation } from "../pod-observation.ts";
 import { prepareVolumes } from "./prepare-volumes.ts";
 import { removeSecretVolumes } from "./secret-volume.ts";
@@ -76,8 +75,8 @@ export class PodVolumes {
   }
 }
 
-function eventOf(failure: VolumeError): { readonly reason: string; readonly message: string } {
+function eventOf(failure: VolumeError): Omit<PodEvent, "type"> {
   if (failure instanceof DeviceError) return { reason: failure.reason, message: failure.told };
-  const message = mountFailureText(String(failure.volume), failure.message);
-  return { reason: "FailedMount", message };
+  const message = `MountVolume.SetUp failed for volume "${failure.volume}" : ${failure.message}`;
+  return { reason: "FailedMount", message, details: failure.details };
 }

@@ -31,7 +31,8 @@ export async function prepareVolumes(context: VolumeContext): Promise<readonly V
   for (const volume of context.pod.spec?.volumes ?? []) {
     const failure = await catchVolumeError(() => prepare(context, volume));
     if (!failure) continue;
-    failures.push(new VolumeError(failure.message, { cause: failure, volume: volume.name }));
+    const { message, details } = failure;
+    failures.push(new VolumeError(message, { cause: failure, volume: volume.name, details }));
   }
   return failures;
 }

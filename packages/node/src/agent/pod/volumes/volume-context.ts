@@ -1,5 +1,6 @@
 /** The input for preparing a pod's volumes, and the errors that the preparation can throw. */
 import type { Stored } from "@sagong/api";
+import type { EventDetails } from "@sagong/api/extensions";
 import type { ImageVolumeSource, Pod } from "@sagong/api/gen/core-v1";
 import type { CsiVolume } from "@sagong/api/types";
 import type { SecretCredentials } from "../images/image-pull-secrets.ts";
@@ -35,15 +36,18 @@ export class VolumeError extends Error {
   override readonly name: string = "VolumeError";
   /** Name of the volume in the pod's spec, if known. */
   readonly volume: string | undefined;
+  readonly details: EventDetails | undefined;
 
-  constructor(message: string, { volume, ...options }: VolumeErrorOptions = {}) {
+  constructor(message: string, { volume, details, ...options }: VolumeErrorOptions = {}) {
     super(message, options);
     this.volume = volume;
+    this.details = details;
   }
 }
 
 interface VolumeErrorOptions extends ErrorOptions {
   readonly volume?: string;
+  readonly details?: EventDetails | undefined;
 }
 
 /** The pod's devices are not available (yet). `message` and `reason` are used for the event. */

@@ -16,14 +16,17 @@ import {
   symlinkSync,
 } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { missingFilesText, type ObjectKey } from "@sagong/api";
+import type { ObjectKey } from "@sagong/api";
 import { hasCode } from "@sagong/base";
 import { VolumeError } from "./volume-context.ts";
 
 /** Throws `VolumeError` if the path is the folder of one of this node's volumes, and lacks its files. */
 export function requireVolumeFiles(dataDir: string, claim: ObjectKey, path: string): void {
   if (path.startsWith(resolve(dataDir, "volumes", "pvc-")) && !checkVolumeFiles(path))
-    throw new VolumeError(missingFilesText(claim, path));
+    throw new VolumeError(
+      `the files of claim "${claim.name}" are missing in "${path}": restore them, or give them up with sagong backup start-empty ${claim.name} -n ${claim.namespace}`,
+      { details: { claim: claim.name, path } },
+    );
 }
 
 /** Returns false if the files are missing. Otherwise updates the record. */

@@ -12,7 +12,6 @@
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { MESSAGE_PARTS } from "@sagong/api";
 import { type Clock, delay, errorText, hasCode, type Logger } from "@sagong/base";
 import {
   isSameProcess,
@@ -182,10 +181,7 @@ export class OciContainer extends LocalContainer<OciRecord> {
     const { config, logPath } = this.record;
     const isRunning = (): boolean => this.phase === "running";
     if (!isRunning()) {
-      throw new RuntimeError(
-        "NotRunning",
-        `container ${config.name} is ${MESSAGE_PARTS.notRunning}`,
-      );
+      throw new RuntimeError("NotRunning", `container ${config.name} is not running`);
     }
     const { clock, logger } = this.#dependencies;
     const { tty = false } = config;

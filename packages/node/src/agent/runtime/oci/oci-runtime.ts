@@ -16,7 +16,6 @@
 import { createHash } from "node:crypto";
 import { existsSync, type FSWatcher, mkdirSync, watch } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { MESSAGE_PARTS } from "@sagong/api";
 import { errorText, Mutex } from "@sagong/base";
 import { readIdMaps } from "@sagong/base/real";
 import type { RegistrySettings } from "../../../images/registry-client/registry-settings.ts";
@@ -334,10 +333,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
   #execTargetOf(containerId: string): ExecTarget {
     const { state, folder, config, layers } = this.containers.get(containerId);
     if (state.phase !== "running") {
-      throw new RuntimeError(
-        "NotRunning",
-        `container ${config.name} is ${MESSAGE_PARTS.notRunning}`,
-      );
+      throw new RuntimeError("NotRunning", `container ${config.name} is not running`);
     }
     const { clock } = this.#dependencies;
     return { id: containerId, folder, runc: this.#runc, user: state.user, layers, clock };

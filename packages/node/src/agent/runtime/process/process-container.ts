@@ -8,7 +8,6 @@ import { execFile, spawn } from "node:child_process";
 import { chmodSync, chownSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { MESSAGE_PARTS } from "@sagong/api";
 import { type Clock, delay, errorText, type Logger } from "@sagong/base";
 import { isSameProcess, removeTreeSync, signalProcess } from "@sagong/base/real";
 import { readGroup } from "../cgroups/pod-cgroups.ts";
@@ -212,10 +211,7 @@ export class ProcessContainer extends LocalContainer<ProcessRecord> {
   attach(request: AttachRequest): ContainerStreams {
     const { wrapper, child, config } = this.record;
     if (this.phase !== "running" || !this.#pump || !wrapper || !child) {
-      throw new RuntimeError(
-        "NotRunning",
-        `container ${config.name} is ${MESSAGE_PARTS.notRunning}`,
-      );
+      throw new RuntimeError("NotRunning", `container ${config.name} is not running`);
     }
     const { clock } = this.#dependencies;
     const { folder } = this;

@@ -9,7 +9,7 @@
  * handle the protocols, and the runtime handles the processes.
  */
 import type { Duplex } from "node:stream";
-import { allContainers, MESSAGE_PARTS } from "@sagong/api";
+import { allContainers } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { waitUntilClosed } from "@sagong/base/real";
@@ -167,10 +167,7 @@ export class StreamServer {
   ): Promise<{ readonly pod: Pod; readonly sandbox: PodSandbox }> {
     const { pod, sandbox } = (await findPod(target, this.#dependencies)) ?? {};
     if (pod && sandbox) return { pod, sandbox };
-    throw new UpgradeError(
-      404,
-      `pod does not exist: "${target.pod}" is ${MESSAGE_PARTS.notRunning} on this node`,
-    );
+    throw new UpgradeError(404, `pod does not exist: "${target.pod}" is not running on this node`);
   }
 
   async #findContainer(sandbox: PodSandbox, target: Target): Promise<ContainerState> {
