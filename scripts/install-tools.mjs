@@ -21,7 +21,6 @@
  * - a cable with a delay, for the matrix;
  * - kubectl in all supported versions, helm 3 and 4, and the JavaScript clients of Kubernetes and
  *   etcd;
- * - Wine, with Node for Windows from conda-forge, and the native modules' builds for Windows;
  * - the last release of Sagong, for tests of upgrades.
  *
  * Programs from conda-forge (with `micromamba`), packages from npm and the release from the history
@@ -92,7 +91,6 @@ const DEBIAN = {
   tcpdump: "tcpdump",
   unzip: "unzip",
   wg: "wireguard-tools wireguard-go",
-  wine: "wine wine64",
   wirefilter: "vde-wirefilter vde-switch",
   zsh: "zsh",
   "/usr/include/fuse3/fuse.h": "libfuse3-dev",
@@ -110,12 +108,6 @@ const SERVICE_POLICY = "/usr/sbin/policy-rc.d";
  */
 const MODULES = { "client-node": "@kubernetes/client-node@2.0.3", etcd3: "etcd3@1.1.2" };
 
-/** The other native modules have all platforms in one package. */
-const WINDOWS_MODULES = [
-  "@node-rs/crc32-win32-x64-msvc",
-  "@msgpackr-extract/msgpackr-extract-win32-x64",
-];
-
 // Another process, so that it downloads while this one waits for Debian's packages.
 const conda = once(
   spawn(process.execPath, [`${root}scripts/lib/install-conda-tools.mjs`, tools], {
@@ -125,35 +117,27 @@ const conda = once(
 );
 installDebian();
 installKubectl();
-for (const [name, npmPackage] of Object.entries(MODULES)) installModule(name, [npmPackage]);
-// npm installs packages of another platform only by force.
-installModule("windows-modules", ["--force", ...WINDOWS_MODULES.map(withLockedVersion)]);
+for (const [name, npmPackage] of Object.entries(MODULES)) installModule(name, npmPackage);
 await installRelease(tools);
 const [condaCode] = await conda;
 if (condaCode !== 0) process.exitCode = 1;
 
 /**
- * Installs packages in a folder of their own, and replaces those of other versions.
+ * Installs a package in a folder of its own, and replaces another version.
  * @param {string} name
- * @param {readonly string[]} args packages and flags for npm
+ * @param {string} npmPackage
  */
-function installModule(name, args) {
+function installModule(name, npmPackage) {
   const folder = `${tools}/${name}`;
   const stamp = `${folder}/installed`;
-  if (existsSync(stamp) && readFileSync(stamp, "utf8") === args.join(" ")) return;
+  if (existsSync(stamp) && readFileSync(stamp, "utf8") === npmPackage) return;
   console.log(`Installing ${name} …`);
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   writeFileSync(`${folder}/package.json`, '{ "private": true }\n');
-  const words = ["install", "--no-fund", "--no-audit", "--loglevel=error", ...args];
+  const words = ["install", "--no-fund", "--no-audit", "--loglevel=error", npmPackage];
   execFileSync("npm", words, { cwd: folder, stdio: ["ignore", "ignore", "inherit"] });
-  writeFileSync(stamp, args.join(" "));
-}
-
-/** @param {string} name */
-function withLockedVersion(name) {
-  const { packages } = JSON.parse(readFileSync(`${root}package-lock.json`, "utf8"));
-  return `${name}@${packages[`node_modules/${name}`].version}`;
+  writeFileSync(stamp, npmPackage);
 }
 
 function installDebian() {

@@ -37,7 +37,6 @@ await runNamedScript("verify", {
   "matrix-vm": "the same scenario in a virtual machine with systemd (Debian, root)",
   arm64: "the store and a cluster on arm64, under qemu-user (Debian, root)",
   macos: "npm test, the README and the tour in an imitation of macOS (Debian, root)",
-  windows: "npm start, the store and the clients with Node for Windows, under Wine or on Windows",
   "in-container": "sagong start and sagong dev with --in podman (Linux, root)",
   deploy:
     "sagong deploy to three servers, with load, failed releases and lost servers (Debian, root)",

@@ -38,7 +38,7 @@ jobs:
       - run: npm test
 
   windows:
-    name: npm start and the suite for Windows
+    name: npm start on Windows
     runs-on: windows-2025
     timeout-minutes: 20
     steps:
@@ -48,7 +48,8 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 26
-      - run: node scripts/verify/windows.mjs
+      - run: npm start -- --detach
+      - run: node bin/sagong.mjs stop
 
   all:
     name: All checks

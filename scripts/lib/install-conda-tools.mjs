@@ -48,8 +48,6 @@ const ENVIRONMENTS = {
   "runc=1.4.1": "recent-runc",
   // Only its licence is used: all tests run on the machine's Node.
   "nodejs=26.10.0": "node-26",
-  // Node 26 does not start under Wine 8.
-  "nodejs=22.22.2": "node-windows",
 };
 
 const [tools] = process.argv.slice(2);
@@ -118,9 +116,7 @@ function installPrograms(name, programs) {
 function createEnvironment(name, folder) {
   rmSync(folder, { recursive: true, force: true });
   const channel = ["--override-channels", "--channel", "conda-forge"];
-  // Wine has its own C library, which is all that Node for Windows depends on.
-  const platform = folder.endsWith("-windows") ? ["--platform", "win-64", "--no-deps"] : [];
-  const words = ["create", "--yes", "--quiet", "--prefix", folder, ...channel, ...platform, name];
+  const words = ["create", "--yes", "--quiet", "--prefix", folder, ...channel, name];
   execFileSync("micromamba", words, {
     stdio: ["ignore", "ignore", "inherit"],
   });

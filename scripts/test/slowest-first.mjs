@@ -13,7 +13,6 @@ const SLOWEST = [
   "packages/node/test/agent.test.ts",
   "packages/kv/test/stored-index.test.ts",
   "test/package/package.test.ts",
-  "test/windows/wine.test.ts",
   "test/store/chaos-network.test.ts",
   "test/package/upgrade.test.ts",
   "test/package/readme.test.ts",

@@ -32,10 +32,8 @@ export type Tool =
   | "script"
   | "skopeo"
   | "slirp4netns"
-  | "wine"
   | "wirefilter"
   | "zsh"
-  | "node-windows/node.exe"
   | `helm${"" | "-3"}`
   | `kubectl${"" | "-1.31" | "-1.32" | "-1.33" | "-1.34"}`
   | "wg";
