@@ -1,13 +1,18 @@
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
-import { BUILT_MODULES, builtCodePlugin } from "./scripts/test/built-code.mjs";
 import { JOURNEYS } from "./scripts/test/journeys.mjs";
 import { canIsolateWorkers, ownNetworkPool } from "./scripts/test/own-network-pool.mjs";
 import { SlowestFirst } from "./scripts/test/slowest-first.mjs";
 
-/** `npm test` builds first and tests the result. `npx vitest` tests the source, which needs no build. */
-const isBuilt = process.env["TEST_BUILT_CODE"] === "true";
-const conditions = [...(isBuilt ? [] : ["sagong-source"]), "node", "import", "default"];
+/**
+ * Node loads the product by itself, because vitest's transform and its access to imported names are
+ * slow. Watch mode needs the transform, to learn which tests a change concerns.
+ */
+const LOADED_BY_NODE = process.argv.includes("run")
+  ? [/\/packages\/\w+\/src\/.*(?<!\.test)\.ts$/]
+  : [];
+/** Tests mock the imports of these modules, or load them twice. Only vitest can do that. */
+const LOADED_BY_VITEST = [/\/process-identity\.ts$/, /\/node\/src\/images\/store\//];
 
 /** Examples import the package as its users do. */
 const alias = [
@@ -68,15 +73,13 @@ const packageSettings = {
 };
 
 export default defineConfig({
-  plugins: isBuilt ? [builtCodePlugin()] : [],
-  resolve: { conditions, alias },
-  ssr: { resolve: { conditions, externalConditions: conditions } },
+  resolve: { alias },
   test: {
     // Most of the time would go into loading the same modules for each file: a worker loads them once.
     isolate: false,
-    server: { deps: { external: [BUILT_MODULES] } },
+    server: { deps: { external: LOADED_BY_NODE, inline: LOADED_BY_VITEST } },
     sequence: { sequencer: SlowestFirst },
-    setupFiles: ["test/support/same-working-folder.ts"],
+    setupFiles: ["test/support/cache-compiled-code.ts", "test/support/same-working-folder.ts"],
     projects: [
       {
         extends: true,

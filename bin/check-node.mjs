@@ -1,4 +1,4 @@
-/** `versions.ts` of the package `base` has the same number, for the built code. */
+/** `versions.ts` of the package `base` has the same number, for the library. */
 export const NODE_MAJOR_MIN = 26;
 
 /** Exits on an older Node, which would fail later with a message that does not name the cause. */

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The program of the package `sagong`. A clone runs its workspace's build, as current as `npm run build`.
+// The program of the package `sagong`. A clone has its own entry point.
 import { existsSync } from "node:fs";
 import { checkNode } from "./check-node.mjs";
 

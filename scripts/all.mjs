@@ -1,21 +1,21 @@
 // @ts-check
 /**
- * `npm run all`: every check in one command: build, types, lint, format, generated code, then the
+ * `npm run all`: every check in one command: types, lint, format, generated code, then the
  * tests of `npm test` and the long suites.
  *
  * With `--tools`, it also installs the programs that the end-to-end tests use. That mostly waits for
- * the network, so it runs beside the build and the first checks. With `--no-tests`, it ends before
+ * the network, so it runs beside the first checks. With `--no-tests`, it ends before
  * the tests.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readCommandLine } from "./lib/command-line.mjs";
-import { build, install, root } from "./lib/prepare.mjs";
+import { install, root } from "./lib/prepare.mjs";
 import { LONG_TESTS, QUICK_TESTS, runTests } from "./test/run-tests.mjs";
 
 const HELP = `npm run all -- [flags]
 
-  Runs the checks of CI: build, types, lint, format, generated code, npm test and the long suites.
+  Runs the checks of CI: types, lint, format, generated code, npm test and the long suites.
 
   --tools     also install the programs that the long suites use (Debian, root)
   --no-tests  end before the tests`;
@@ -31,10 +31,8 @@ const tools = flags.tools
       "exit",
     )
   : Promise.resolve([0]);
-build();
-const tsc = `${root}node_modules/typescript/bin/tsc`;
 const steps = [
-  ["types of scripts", tsc, "-p", `${root}scripts`],
+  ["types", `${root}scripts/build/check-types.mjs`, "--scripts"],
   ["lint", `${root}node_modules/oxlint/bin/oxlint`, "--type-aware", "--deny-warnings"],
   ["format", `${root}node_modules/oxfmt/bin/oxfmt`, "--check", "."],
   ["generated code", `${root}scripts/generate.mjs`, "--check"],

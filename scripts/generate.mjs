@@ -3,7 +3,6 @@
  * Writes all generated code (`gen/` folders) and the generated parts of the docs. With `--check` it
  * writes nothing, and fails if a file is out of date.
  */
-import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -18,8 +17,7 @@ const check = process.argv.includes("--check");
 let stale = 0;
 write(versionModule());
 write(new Map([...protoModules(), ...descriptorModules(), ...kubernetesTypes()]));
-// The docs are made from the built packages, which include the files that were just written.
-execFileSync(`${root}node_modules/.bin/tsc`, ["-b", root], { stdio: "inherit" });
+// Imported late: the docs are made from the packages, with the files that were just written.
 const { docPages } = await import("./generate/docs/pages.mjs");
 write(await docPages());
 if (check && stale > 0) {

@@ -9,7 +9,6 @@ import { fileURLToPath } from "node:url";
 import { SAGONG_VERSION } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { findFolderCycles } from "./support/folder-rings.ts";
-import { findMissingReferences } from "./support/missing-references.ts";
 import { LIBRARY_IMPORTS, PACKAGE_IMPORTS } from "./support/package-imports.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -360,10 +359,6 @@ describe("tidy", () => {
     expect(findFolderCycles(product, read)).toEqual([]);
   });
 
-  it("projects reference the projects from which they import", () => {
-    expect(findMissingReferences(tracked, read)).toEqual([]);
-  });
-
   it("a file of more than 60 lines opens with a comment that says what it is", () => {
     const faults = sources.filter((path) => {
       const text = read(path);
@@ -405,7 +400,7 @@ describe("tidy", () => {
 
   it("the repository's root has only the listed entries, and no tool files", () => {
     const isNamed =
-      /^(?:\.[a-z.-]+|[A-Z]+(?:\.md)?|package(?:-lock)?\.json|tsconfig(?:\.base)?\.json|vitest\.config\.ts)$/;
+      /^(?:\.[a-z.-]+|[A-Z]+(?:\.md)?|package(?:-lock)?\.json|tsconfig(?:\.[a-z]+)?\.json|vitest\.config\.ts)$/;
     const faults = tracked.filter((path) => !path.includes("/") && !isNamed.test(path));
     expect(faults).toEqual([]);
   });

@@ -36,7 +36,7 @@ await bundleProgram();
 // Imported after the build, which creates these modules.
 const { realClock } = await import("@sagong/base/real");
 const { connectAsAdmin } =
-  await import("../../packages/orchestrator/dist/layout/write-kubeconfigs.js");
+  await import("../../packages/orchestrator/src/layout/write-kubeconfigs.ts");
 const { BenchmarkServer } = await import("./api/api-server.mjs");
 const { createApps, createBrokenObjects, deploymentOf } = await import("./answers/create-apps.mjs");
 

@@ -44,7 +44,7 @@ if (!isOnPath("h2load")) {
 const loads = chooseLoadsOrExit();
 // Slow links and disks exist only in namespaces, where this script is the first process.
 if (loads.some(({ conditions }) => conditions) && !(process.pid === 1 && process.connected)) {
-  const { missingForChaos } = await import("../../test/dist/store/chaos/requirements.js");
+  const { missingForChaos } = await import("../../test/store/chaos/requirements.ts");
   const missing = missingForChaos();
   if (missing.length > 0) exitWithError(`slow links and disks need ${missing.join(", ")}`);
   process.exit(await runInNamespaces([...process.argv.slice(1), "--no-build"]));

@@ -10,7 +10,7 @@ import { rolldown } from "rolldown";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const source = join(root, "packages/console/src/page");
-const folder = `${root}packages/console/dist/page`;
+const folder = `${root}node_modules/.cache/sagong-page`;
 
 /**
  * Writes the files, and returns the paths of all included modules.
@@ -30,10 +30,8 @@ export async function buildPage() {
         id.startsWith(source) ||
         !(id.startsWith(join(root, "packages/")) || id.includes(`${sep}lucide-`)),
     },
-    resolve: {
-      conditionNames: ["sagong-source", "browser", "import", "default"],
-      extensionAlias: { ".js": [".tsx", ".ts", ".js"] },
-    },
+    resolve: { conditionNames: ["browser", "import", "default"] },
+    tsconfig: `${root}tsconfig.browser.json`,
     onLog: (level, log) => {
       throw new Error(`Cannot build the console's page: ${level}: ${log.message}`);
     },

@@ -4,29 +4,24 @@
  * (`prepare`) when it packs the clone or installs from its URL.
  */
 import { readFileSync, writeFileSync } from "node:fs";
-import { copyDeclarations } from "./bundle/copy-declarations.mjs";
+import { writeDeclarations } from "./bundle/write-declarations.mjs";
 import { writeCommonJsEntries } from "./bundle/host-entries.mjs";
 import { findLibraries, formatLicences } from "./bundle/libraries.mjs";
 import { formatSbom, packageSbom } from "./bundle/sbom.mjs";
 import { commitOf } from "./stamp-commit.mjs";
-import { build, install, root } from "../lib/prepare.mjs";
+import { install, root } from "../lib/prepare.mjs";
 
 if (!isInstallInClone()) {
   install(); // `npm pack` in a fresh clone has no dependencies yet, and the bundler is one of them.
   const { bundlePrograms } = await import("./bundle/bundle-programs.mjs");
   const { buildPage } = await import("./build-page.mjs");
-  // Only creates the type declarations. The bundler reads the sources.
-  build(["packages/orchestrator"], { checksTypes: false });
   const manifest = JSON.parse(readFileSync(`${root}package.json`, "utf8"));
   const { dependencies, peerDependencies, exports } = manifest;
   const folder = `${root}dist`;
   const external = Object.keys({ ...dependencies, ...peerDependencies });
   const page = await buildPage();
   const programs = await bundlePrograms({ root, folder, external });
-  const entries = Object.values(exports).flatMap(
-    ({ types }) => types?.replace("./dist/types/", "") ?? [],
-  );
-  copyDeclarations({ root, folder: `${folder}/types`, entries });
+  writeDeclarations(`${folder}/types`);
   const required = Object.values(exports).flatMap(
     (one) => one.require?.replace("./dist/", "") ?? [],
   );

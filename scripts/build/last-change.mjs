@@ -6,8 +6,9 @@ import { root } from "../lib/prepare.mjs";
 
 /** All files that a bundle depends on. */
 const SOURCES = ["package-lock.json", "package.json", "packages", "scripts/build"];
-/** Folders that installing and building create beside the sources. */
-const GENERATED = new Set(["node_modules", "dist"]);
+/** Folders that npm and a run from the source create beside the sources. */
+const GENERATED = new Set(["node_modules", "compile-cache"]);
+const TESTS = /^test$|\.test\.\w+$/;
 
 /** Whether `file` exists and is newer than all sources. @param {string} file */
 export function isCurrent(file) {
@@ -27,9 +28,9 @@ export function lastChangeMs(path) {
   const stat = statSync(path);
   if (!stat.isDirectory()) return stat.mtimeMs;
   const names = readdirSync(path);
-  const sources = names.filter((name) => !GENERATED.has(name) && name !== "test");
+  const sources = names.filter((name) => !GENERATED.has(name) && !TESTS.test(name));
   // A folder's own modification time shows that a file was deleted or renamed. That time also
-  // changes when a build creates its output folder here, and then it says nothing about the
+  // changes when such a folder is created here, and then it says nothing about the
   // sources.
   const ownMs = names.some((name) => GENERATED.has(name)) ? 0 : stat.mtimeMs;
   return Math.max(ownMs, ...sources.map((name) => lastChangeMs(join(path, name))));

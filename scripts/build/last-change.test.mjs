@@ -23,14 +23,14 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-it("lastChangeMs() ignores builds, even the first build, which creates the output folder", () => {
-  mkdirSync(join(root, "raft/dist"));
+it("lastChangeMs() ignores an installation, even the first, which creates its folder", () => {
+  mkdirSync(join(root, "raft/node_modules"));
   touch("raft", LATER);
   expect(lastChangeMs(root)).toBe(WRITTEN * 1_000);
 });
 
 it("lastChangeMs() counts a file that was written, and one that was deleted", () => {
-  mkdirSync(join(root, "raft/dist"));
+  mkdirSync(join(root, "raft/node_modules"));
   touch("raft/src/node.ts", LATER);
   expect(lastChangeMs(root)).toBe(LATER * 1_000);
   rmSync(join(root, "raft/src/node.ts"));

@@ -5,4 +5,4 @@ import { isCurrent } from "./last-change.mjs";
 import { root } from "../lib/prepare.mjs";
 
 // The build writes the icon last.
-if (!isCurrent(`${root}packages/console/dist/page/icon.svg`)) await buildPage();
+if (!isCurrent(`${root}node_modules/.cache/sagong-page/icon.svg`)) await buildPage();

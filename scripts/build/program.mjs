@@ -1,7 +1,7 @@
 // @ts-check
-/** Builds and bundles the clone's program, so that the next script runs the bundle, as users do. */
-import { prepare } from "../lib/prepare.mjs";
+/** Bundles the clone's program, so that the next script runs the bundle, as users do. */
+import { install } from "../lib/prepare.mjs";
 import { bundleProgram } from "./bundled-program.mjs";
 
-prepare();
+install();
 await bundleProgram();

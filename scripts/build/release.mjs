@@ -16,7 +16,7 @@ an SBOM for each, the store's image sagong-VERSION-linux-ARCH.oci.tar, SHA256SUM
   --node-licence FILE   its licence (default: the one that is installed with it)
   --out FOLDER          folder for the files (default: release)
   --no-image            leave out the image, which takes its C libraries from this machine
-  --no-build            use what \`npm run build\` and \`npm run bundle\` have written`;
+  --no-build            use what \`npm run bundle\` has written`;
 
 const { flags } = readCommandLine(HELP, {
   node: { type: "string", default: process.execPath },
@@ -30,7 +30,7 @@ try {
   if (!flags["no-build"])
     execFileSync(process.execPath, [`${root}scripts/build/bundle.mjs`], { stdio: "inherit" });
   const { inspectNode, programFiles, writeArchive } =
-    await import("../../packages/orchestrator/dist/archive/index.js");
+    await import("../../packages/orchestrator/src/archive/index.ts");
   const node = inspectNode(flags.node, flags["node-licence"]);
   const folder = resolve(flags.out);
   mkdirSync(folder, { recursive: true });

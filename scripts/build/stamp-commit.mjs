@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * Writes the commit of a build into the built code. `kubectl version` shows it, and Kubernetes'
+ * Writes the commit of a build into the bundle. `kubectl version` shows it, and Kubernetes'
  * conformance tests expect one. It is empty for a build outside a git checkout.
  */
 import { spawnSync } from "node:child_process";
@@ -17,7 +17,7 @@ export function commitOf(root) {
 }
 
 /**
- * @param {string} code Source or compiled code of `packages/base/src/versions.ts`.
+ * @param {string} code The source of `packages/base/src/versions.ts`.
  * @param {string} commit
  */
 export function withCommitStamp(code, commit) {

@@ -27,7 +27,7 @@ import { pipeline } from "node:stream/promises";
 import { SAGONG_VERSION } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { buildImage, ImageStore, saveArchive } from "@sagong/node/images";
-import { copyFiles } from "../../packages/orchestrator/dist/archive/program-files.js";
+import { copyFiles } from "../../packages/orchestrator/src/archive/program-files.ts";
 import { root } from "../lib/prepare.mjs";
 
 const HOME = "opt/sagong";

@@ -1,10 +1,10 @@
 // @ts-check
 /**
  * Copies the clone's bundled program with its dependencies to the folder in the first argument, so
- * that it runs without the clone. It needs a build.
+ * that it runs without the clone.
  */
 import { cpSync } from "node:fs";
-import { copyFiles, programFiles } from "../../packages/orchestrator/dist/archive/program-files.js";
+import { copyFiles, programFiles } from "../../packages/orchestrator/src/archive/program-files.ts";
 import { BUNDLE_FOLDER, bundleProgram } from "./bundled-program.mjs";
 import { root } from "../lib/prepare.mjs";
 

@@ -1,7 +1,7 @@
 // @ts-check
 /**
  * Prepares a clone to run its programs: installs the dependencies if they differ from the lock
- * file, and builds. Both take less than a second if nothing has changed.
+ * file, and bundles. Both take less than a second if nothing has changed.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
@@ -10,14 +10,18 @@ import { fileURLToPath } from "node:url";
 import { checkNode } from "../../bin/check-node.mjs";
 
 export const root = fileURLToPath(new URL("../..", import.meta.url));
+export const TSC = `${root}node_modules/typescript/bin/tsc`;
 
 /** npm's own lock file. npm writes it last, so that it exists only after a complete installation. */
 const installed = `${root}node_modules/.package-lock.json`;
 
-/** Installs and builds. Exits with a message if that fails. */
+/** Installs, and bundles the program. Exits with a message if that fails. */
 export function prepare() {
   install();
-  build();
+  const { status } = spawnSync(process.execPath, [`${root}scripts/build/program.mjs`], {
+    stdio: "inherit",
+  });
+  if (status !== 0) process.exit(1);
 }
 
 /**
@@ -38,22 +42,6 @@ export function install({ tools = true } = {}) {
     ...quietly,
     ...(tools ? [] : ["--omit=dev"]),
   ]);
-}
-
-/**
- * Builds the code. Exits if it does not compile.
- * @param {readonly string[]} projects Projects to build, with their references. Default: all.
- * @param {{ checksTypes?: boolean }} options Without the check, the next build makes up for it.
- */
-export function build(projects = [], { checksTypes = true } = {}) {
-  const tsc = `${root}node_modules/typescript/bin/tsc`;
-  const node = process.execPath;
-  const scripts = ["stamp-build", "page"].map((name) => `${root}scripts/build/${name}.mjs`);
-  runStep(
-    "Building",
-    [node, tsc, "-b", ...projects, ...(checksTypes ? [] : ["--noCheck"])],
-    ...scripts.map((script) => /** @type {[string, string]} */ ([node, script])),
-  );
 }
 
 /**
@@ -81,16 +69,12 @@ function isInstalled(tools) {
   );
 }
 
-/**
- * @param {string} what
- * @param {...[string, ...string[]]} commands
- */
-function runStep(what, ...commands) {
+/** @param {string} what @param {[string, ...string[]]} command */
+function runStep(what, [program, ...args]) {
   const started = performance.now();
   process.stderr.write(`${what} … `);
-  for (const [program, ...args] of commands) {
-    const result = spawnSync(program, args, { cwd: root, encoding: "utf8" });
-    if (result.status === 0) continue;
+  const result = spawnSync(program, args, { cwd: root, encoding: "utf8" });
+  if (result.status !== 0) {
     process.stderr.write("failed\n");
     process.stderr.write(`${result.stdout ?? ""}${result.stderr ?? ""}${result.error ?? ""}\n`);
     process.exit(1);

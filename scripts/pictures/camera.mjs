@@ -6,7 +6,7 @@ import { writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { chromium } from "playwright-core";
-import { SAGONG } from "../../test/dist/support/sagong-program.js";
+import { SAGONG } from "../../test/support/sagong-program.ts";
 import { terminalPage } from "./terminal-page.mjs";
 
 /** @typedef {import("./demo-cluster.mjs").DemoCluster} DemoCluster */

@@ -3,10 +3,10 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
-import { writeShellRoot } from "../../packages/node/dist/agent/runtime/oci/testing/shell-image.js";
-import { LocalCluster } from "../../test/dist/support/local-cluster.js";
-import { Machine } from "../../test/dist/support/machines.js";
-import { SAGONG } from "../../test/dist/support/sagong-program.js";
+import { writeShellRoot } from "../../packages/node/src/agent/runtime/oci/testing/shell-image.ts";
+import { LocalCluster } from "../../test/support/local-cluster.ts";
+import { Machine } from "../../test/support/machines.ts";
+import { SAGONG } from "../../test/support/sagong-program.ts";
 import { docs, DOMAINS, IMAGES, PROGRAMS, search, shop } from "./apps.mjs";
 
 const ADDRESS = "10.10.0.1";

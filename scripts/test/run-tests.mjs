@@ -1,5 +1,5 @@
 // @ts-check
-/** Runs tests on the built code with vitest, and prints a short report. The caller builds first. */
+/** Runs tests with vitest, and prints a short report. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import {
@@ -62,7 +62,7 @@ export function selectSuite(words, isLong) {
 
 /** Runs each test once. @param {Suite} suite @returns {Promise<Run>} */
 export async function runTests(suite) {
-  // Tests start the bundled program, as users do. Its processes start in half the time.
+  // Tests start the bundled program, as users do. The source starts slower.
   await bundleProgram({ isQuick: suite === QUICK_TESTS });
   shareCpuEqually();
   if (suite.title !== undefined) console.log(suite.title);
@@ -79,7 +79,7 @@ export async function runTests(suite) {
   const report = formatReport(files, { seconds, notRun, seed, logs });
   console.log(report);
   addToTotals(process.env["TEST_TOTALS"], files);
-  const { removeTreeSync } = await import("@sagong/base/real"); // Exists only after the build.
+  const { removeTreeSync } = await import("@sagong/base/real"); // Exists only after the installation.
   if (hasPassed) removeTreeSync(folder);
   else writeFileSync(`${logs}/report.txt`, `${report}\n`);
   return { hasPassed, files, seed, logs };
@@ -108,7 +108,6 @@ async function runVitest({ words, seed, isQuiet, hasOnlyStandardPrograms }, fold
   const results = `${folder}/results.json`;
   const env = {
     ...process.env,
-    TEST_BUILT_CODE: "true",
     TEST_LOGS: `${folder}/logs`,
     TEST_RESULTS: results,
     TEST_SEED: seed,

@@ -32,8 +32,7 @@ const { flags, words } = readCommandLine(
 );
 if (!flags["no-build"]) prepare();
 const { SAGONG_VERSION: version } = await import("@sagong/base");
-const { ARTIFACT_CHECKS, sumFiles } =
-  await import("../../test/dist/package/support/artifact-checks.js");
+const { ARTIFACT_CHECKS, sumFiles } = await import("../../test/package/support/artifact-checks.ts");
 const names = Object.keys(ARTIFACT_CHECKS);
 const chosen = words.length > 0 ? words : names;
 const unknown = chosen.find((word) => !names.includes(word));

@@ -54,11 +54,11 @@ if (words.includes("--help") || words.includes("-h")) {
 }
 if (!words.includes("--no-build")) prepare();
 // Imported after the build, which creates these modules.
-const { missingForChaos } = await import("../../test/dist/store/chaos/requirements.js");
+const { missingForChaos } = await import("../../test/store/chaos/requirements.ts");
 const missing = missingForChaos();
 if (missing.length > 0) {
   console.error(`chaos: needs ${missing.join(", ")}; npm run tools installs programs on Debian`);
   process.exit(2);
 }
 const flags = words.filter((word) => word !== "--no-build");
-process.exit(await runInNamespaces([`${root}test/dist/store/chaos/main.js`, ...flags]));
+process.exit(await runInNamespaces([`${root}test/store/chaos/main.ts`, ...flags]));

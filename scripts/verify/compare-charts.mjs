@@ -44,7 +44,7 @@ if (process.env["COMPARE_IN_OWN_NETWORK"] === undefined) {
   process.exit(child.status ?? 1);
 }
 // Imported after the build, which creates these modules.
-const { EtcdProcess } = await import("../../test/dist/support/etcd-process.js");
+const { EtcdProcess } = await import("../../test/support/etcd-process.ts");
 const { BenchmarkServer } = await import("../bench/api/api-server.mjs");
 const { freePorts } = await import("../bench/shared/clusters.mjs");
 const { Mirror } = await import("./compare/charts/mirror.mjs");

@@ -33,8 +33,8 @@ if (!existsSync(program))
 prepare();
 // Imported after the build, which creates these modules.
 const { compareFiles, compareFolder, VERDICTS } =
-  await import("../../test/dist/compose-config/compare-project.js");
-const { generateProject } = await import("../../test/dist/compose-config/generate-project.js");
+  await import("../../test/compose-config/compare-project.ts");
+const { generateProject } = await import("../../test/compose-config/generate-project.ts");
 
 const firstSeed = flags.seed ?? randomInt(2 ** 31);
 const projects =

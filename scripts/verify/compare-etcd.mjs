@@ -7,4 +7,4 @@ import { prepare } from "../lib/prepare.mjs";
 
 prepare();
 // Imported after the build, which creates these modules.
-await import("../../test/dist/store/oracle/main.js");
+await import("../../test/store/oracle/main.ts");

@@ -83,7 +83,7 @@ if (missing !== undefined) fail(missing);
 
 if (!flags["no-build"]) prepare();
 // Imported after the build, which creates these modules.
-const { parseYaml } = await import("../../packages/apiserver/dist/server/parse-yaml.js");
+const { parseYaml } = await import("../../packages/apiserver/src/server/parse-yaml.ts");
 const { buildImages, conformanceImages, describeMissingPrograms, pullImages } =
   await import("./conformance/images.mjs");
 const { tagForRegistry, REPO_LIST } = await import("./conformance/registry.mjs");

@@ -24,11 +24,11 @@ const { flags, words } = readCommandLine(
 prepare();
 await bundleProgram(); // The installed package is a bundle, too. It starts faster than the build.
 // Imported after the build, which creates these modules.
-const { openJourney } = await import("../../test/dist/deploy/journey/open-journey.js");
-const { JOURNEYS, runStep } = await import("../../test/dist/deploy/journey/steps.js");
-const { hasSites } = await import("../../test/dist/deploy/support/site.js");
-const { hasDebianPrograms } = await import("../../test/dist/support/debian-images.js");
-const { findTool } = await import("../../test/dist/support/tools.js");
+const { openJourney } = await import("../../test/deploy/journey/open-journey.ts");
+const { JOURNEYS, runStep } = await import("../../test/deploy/journey/steps.ts");
+const { hasSites } = await import("../../test/deploy/support/site.ts");
+const { hasDebianPrograms } = await import("../../test/support/debian-images.ts");
+const { findTool } = await import("../../test/support/tools.ts");
 
 const names = JOURNEYS.flatMap(({ steps }) => Object.keys(steps));
 const unknown = words.find((word) => word !== "year" && !names.includes(word));

@@ -48,7 +48,7 @@ async function startInNamespaces() {
     await bundleProgram();
   }
   // Imported after the build, which creates these modules.
-  const { missingForDisks } = await import("../../test/dist/store/disks/loop-disk.js");
+  const { missingForDisks } = await import("../../test/store/disks/loop-disk.ts");
   const missing = missingForDisks();
   if (missing.length > 0) {
     console.error(`disks: needs ${missing.join(", ")}; npm run tools installs programs on Debian`);
@@ -65,7 +65,7 @@ async function startInNamespaces() {
 
 /** @param {string} folder */
 async function runInside(folder) {
-  const { runTrials } = await import("../../test/dist/store/disks/run-trials.js");
+  const { runTrials } = await import("../../test/store/disks/run-trials.ts");
   const { fills, seed, jobs, "power-cuts": powerCuts } = flags;
   const failures = await runTrials({ folder, fills, powerCuts, seed, jobs });
   return failures === 0 ? 0 : 1;

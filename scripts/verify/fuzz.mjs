@@ -4,4 +4,4 @@ import { prepare } from "../lib/prepare.mjs";
 
 prepare();
 // Imported after the build, which creates these modules.
-await import("../../test/dist/fuzz/main.js");
+await import("../../test/fuzz/main.ts");

@@ -38,9 +38,9 @@ prepare();
 // Imported after the build, which creates these modules.
 const { compactJson, sortFields } = await import("@sagong/api/codec");
 const { LAST_APPLIED, parseManifests } = await import("@sagong/client/objects");
-const { importCommand } = await import("../../packages/cli/dist/import/import-command.js");
-const { writeOddProject } = await import("../../packages/cli/dist/testing/odd-projects.js");
-const { typeCommand } = await import("../../packages/base/dist/real/testing/type-command.js");
+const { importCommand } = await import("../../packages/cli/src/import/import-command.ts");
+const { writeOddProject } = await import("../../packages/cli/src/testing/odd-projects.ts");
+const { typeCommand } = await import("../../packages/base/src/real/testing/type-command.ts");
 const { BenchmarkServer } = await import("../bench/api/api-server.mjs");
 const { KubeApiServer } = await import("./compare/kube-apiserver.mjs");
 

@@ -27,10 +27,10 @@ const { flags, words } = readCommandLine(
 );
 prepare();
 // Imported after the build, which creates these modules.
-const { canRunMatrix, makeKit } = await import("../../test/dist/matrix/kit.js");
-const { boot, writeKitDisk } = await import("../../test/dist/matrix/vm/boot.js");
-const { buildImage } = await import("../../test/dist/matrix/vm/build-image.js");
-const { isRunName, RUNS } = await import("../../test/dist/matrix/vm/guest-names.js");
+const { canRunMatrix, makeKit } = await import("../../test/matrix/kit.ts");
+const { boot, writeKitDisk } = await import("../../test/matrix/vm/boot.ts");
+const { buildImage } = await import("../../test/matrix/vm/build-image.ts");
+const { isRunName, RUNS } = await import("../../test/matrix/vm/guest-names.ts");
 
 const names = (words.length > 0 ? words : Object.keys(RUNS)).map((name) =>
   isRunName(name)

@@ -32,12 +32,11 @@ const { flags, words } = readCommandLine(
 );
 prepare();
 // Imported after the build, which creates these modules.
-const { allRows, MORE_ROWS, nameOf, ROWS, selectRows } =
-  await import("../../test/dist/matrix/rows.js");
-const { canRunMatrix, makeKit } = await import("../../test/dist/matrix/kit.js");
-const { runRow } = await import("../../test/dist/matrix/run-row.js");
-const { describeMachine, drawMachine } = await import("../../test/dist/matrix/draw-machine.js");
-const { checkPromise } = await import("../../test/dist/matrix/check-promise.js");
+const { allRows, MORE_ROWS, nameOf, ROWS, selectRows } = await import("../../test/matrix/rows.ts");
+const { canRunMatrix, makeKit } = await import("../../test/matrix/kit.ts");
+const { runRow } = await import("../../test/matrix/run-row.ts");
+const { describeMachine, drawMachine } = await import("../../test/matrix/draw-machine.ts");
+const { checkPromise } = await import("../../test/matrix/check-promise.ts");
 
 /**
  * @typedef {object} Run

@@ -15,12 +15,12 @@ const HELP = `npm run verify -- record-release COMMIT
 const { words } = readCommandLine(HELP, {}, { mayHaveWords: true });
 prepare();
 // Imported after the build, which creates these modules.
-const { RELEASES } = await import("../../test/dist/support/tools.js");
-const { clusterFacts } = await import("../../test/dist/package/compatibility/cluster-facts.js");
-const { commandFacts } = await import("../../test/dist/package/compatibility/command-facts.js");
-const { readTypes } = await import("../../test/dist/package/compatibility/read-types.js");
-const { writeRecord } = await import("../../test/dist/package/compatibility/records.js");
-const { versionAt } = await import("../../test/dist/package/compatibility/versions.js");
+const { RELEASES } = await import("../../test/support/tools.ts");
+const { clusterFacts } = await import("../../test/package/compatibility/cluster-facts.ts");
+const { commandFacts } = await import("../../test/package/compatibility/command-facts.ts");
+const { readTypes } = await import("../../test/package/compatibility/read-types.ts");
+const { writeRecord } = await import("../../test/package/compatibility/records.ts");
+const { versionAt } = await import("../../test/package/compatibility/versions.ts");
 
 const commit =
   RELEASES.find((one) => one === words.join(" ")) ??

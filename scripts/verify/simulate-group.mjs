@@ -27,7 +27,7 @@ async function main() {
   const { seed, seeds, steps, members: sizes } = flags;
   prepare();
   // Imported after the build, which creates these modules.
-  const { simulate } = await import("../../packages/raft/dist/testing/index.js");
+  const { simulate } = await import("../../packages/raft/src/testing/index.ts");
   // Each run refuses dozens of proposals, and nobody reads the stack traces of these errors.
   Error.stackTraceLimit = 0;
   /** @type {Record<string, number>} */

@@ -32,11 +32,10 @@ const { flags } = readCommandLine(HELP, {
 if (!flags["no-build"]) prepare();
 // Imported after the build, which creates these modules.
 const { MUTANTS, mutantNamed } =
-  await import("../../packages/robustness/dist/mutants/all-mutants.js");
-const { ETCD_NOT_COVERED } = await import("../../packages/robustness/dist/mutants/etcd-mutants.js");
-const { testMutant } = await import("../../packages/robustness/dist/mutants/test-mutant.js");
-const { renderMutantTable } =
-  await import("../../packages/robustness/dist/mutants/mutant-table.js");
+  await import("../../packages/robustness/src/mutants/all-mutants.ts");
+const { ETCD_NOT_COVERED } = await import("../../packages/robustness/src/mutants/etcd-mutants.ts");
+const { testMutant } = await import("../../packages/robustness/src/mutants/test-mutant.ts");
+const { renderMutantTable } = await import("../../packages/robustness/src/mutants/mutant-table.ts");
 const { mutantProcesses } = await import("./mutants/mutant-processes.mjs");
 
 const mutants = chosenMutants();
@@ -73,7 +72,7 @@ function chosenMutants() {
  * @param {number} jobs
  */
 async function testAllMutants(jobs) {
-  /** @type {import("../../packages/robustness/dist/mutants/mutant-table.js").Hunted[]} */
+  /** @type {import("../../packages/robustness/src/mutants/mutant-table.ts").Hunted[]} */
   const done = [];
   const run = mutantProcesses();
   let next = 0;

@@ -16,7 +16,7 @@ const { flags } = readCommandLine(HELP, {
 prepare();
 // Imported after the build, which creates this module.
 const { simulateSpace } =
-  await import("../../packages/robustness/dist/simulation/simulate-space.js");
+  await import("../../packages/robustness/src/simulation/simulate-space.ts");
 let failed = 0;
 for (let seed = flags.seed; seed < flags.seed + flags.seeds; seed++) {
   const { violations } = await simulateSpace({ seed });

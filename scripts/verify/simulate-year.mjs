@@ -25,7 +25,7 @@ const { flags } = readCommandLine(HELP, {
 });
 if (!flags["no-build"]) prepare();
 // Imported after the build, which creates this module.
-const { shrinkYear, simulateYear } = await import("../../test/dist/deploy/year/simulate-year.js");
+const { shrinkYear, simulateYear } = await import("../../test/deploy/year/simulate-year.ts");
 
 let [count, failures, commands] = [0, 0, 0];
 const stop = new AbortController();

@@ -30,7 +30,7 @@ it("shrinks a failing input, reports a hang with its input, and continues", asyn
   expect(
     findings.map(({ kind, seed, input }) => [kind, seed, Buffer.from(input).toString()]),
   ).toEqual([
-    ["throws TypeError in test/dist/fuzz/faulty-target.js", 8, "!"],
+    ["throws TypeError in test/fuzz/faulty-target.ts", 8, "!"],
     ["hangs", 9, "loop"],
   ]);
   expect(cases).toBe(4);
@@ -40,7 +40,7 @@ it("survives a garbage collection right after nghttp2 has refused unfinished tra
   // A message arrives before the next turn's immediates, as V8's own collections do.
   const script = `
     import { once } from "node:events";
-    import { FLAG, FRAME, frame, readWithNghttp2 } from "${new URL("../dist/fuzz/nghttp2.js", import.meta.url).href}";
+    import { FLAG, FRAME, frame, readWithNghttp2 } from "${new URL("nghttp2.ts", import.meta.url).href}";
     const bytes = Buffer.concat([
       Buffer.from("PRI * HTTP/2.0\\r\\n\\r\\nSM\\r\\n\\r\\n"),
       frame([FRAME.settings, 0, 0], Buffer.alloc(0)),

@@ -2,7 +2,6 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { Worker } from "node:worker_threads";
-import { repositoryRoot } from "../support/repository-root.ts";
 import { Progress } from "./progress.ts";
 
 export interface RunOptions {
@@ -45,7 +44,6 @@ export interface WorkerData {
   readonly memory: SharedArrayBuffer;
 }
 
-const BUILT = join(repositoryRoot(), "test/dist/fuzz");
 const HANG_MS = 10_000;
 /** A case that waits uses no CPU. It counts as a hang after this time. */
 const WAIT_MS = 300_000;
@@ -86,7 +84,7 @@ export async function runTarget(module: string, options: RunOptions): Promise<Ru
 }
 
 export function targetModule(name: string): string {
-  return pathToFileURL(join(BUILT, "targets", `${name}.js`)).href;
+  return pathToFileURL(join(import.meta.dirname, "targets", `${name}.ts`)).href;
 }
 
 /** CPU time of all threads of this process. */
@@ -103,7 +101,7 @@ async function runWorker(
   const options = { workerData, resourceLimits: LIMITS, execArgv: [] };
   const progress = new Progress(workerData.memory);
   progress.pause();
-  const worker = new Worker(join(BUILT, "worker.js"), options);
+  const worker = new Worker(join(import.meta.dirname, "worker.ts"), options);
   let since = { check: progress.check, cpuMs: cpuMs(), ms: Date.now() };
   let timer: NodeJS.Timeout | undefined;
   const failure = await new Promise<string | undefined>((resolve) => {

@@ -154,7 +154,7 @@ async function runJobs(stage: Stage, said: string): Promise<string> {
         CLONE: repositoryRoot(),
         NODE: process.execPath,
       })
-      .runOrThrow(`"$NODE" "$CLONE/test/dist/matrix/main-job-program.js" "$DATA" ${image}`);
+      .runOrThrow(`"$NODE" "$CLONE/test/matrix/main-job-program.ts" "$DATA" ${image}`);
     // The next pods have the same labels.
     if (hasImages) await user.runOrThrow("kubectl delete deployment web --cascade=foreground");
   }

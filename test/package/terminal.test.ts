@@ -129,9 +129,9 @@ it
 });
 
 describe("every command", async () => {
-  const dist = `${repositoryRoot()}/packages/cli/dist`;
-  const { readDefinition, rootDefinition } = await import(`${dist}/completion/definitions.js`);
-  const { COMMANDS } = await import(`${dist}/commands.js`);
+  const source = `${repositoryRoot()}/packages/cli/src`;
+  const { readDefinition, rootDefinition } = await import(`${source}/completion/definitions.ts`);
+  const { COMMANDS } = await import(`${source}/commands.ts`);
   const io = { env: {}, program: [""], signal: AbortSignal.abort() };
   /** The flags of each command without subcommands. */
   const leaves = new Map<string, readonly string[]>();

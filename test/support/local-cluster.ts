@@ -5,14 +5,12 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { removeTreeSync } from "@sagong/base/real";
-import { repositoryRoot } from "./repository-root.ts";
 import { findTool, type Outcome, run, type RunOptions } from "./tools.ts";
 import { SAGONG } from "./sagong-program.ts";
 
-const CLI = `${repositoryRoot()}/packages/cli`;
 const START_LIMIT_MS = 110_000;
 /**
  * Highest port offset that a test may use. Above such a cluster's ports come the ports of
@@ -103,9 +101,6 @@ export class LocalCluster {
 
   /** Starts the cluster. Resolves when it reports that it is ready. */
   async start(more: readonly string[] = []): Promise<void> {
-    if (!existsSync(`${CLI}/dist/main.js`)) {
-      throw new Error("the program is not built: run npm run build first");
-    }
     this.#said = "";
     const { command, cwd, env, isGroup } = this.#program;
     const [program, ...words] = command;

@@ -3,14 +3,11 @@
  * member. `storeCluster` creates several members of one cluster.
  */
 import { type ChildProcess, spawn } from "node:child_process";
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
-import { repositoryRoot } from "./repository-root.ts";
 import { retryUntil } from "./until.ts";
 import { SAGONG } from "./sagong-program.ts";
 
-const PROGRAM = join(repositoryRoot(), "packages/cli/dist/main.js");
 const READY_LIMIT_MS = 100_000;
 /** Number of characters that are kept from the end of the output. */
 const OUTPUT_CHARACTERS_MAX = 100_000;
@@ -71,9 +68,6 @@ export class StoreProcess {
    * Starts the process. `words` are added after the settings' flags, for tests with invalid flags.
    */
   spawn(words: readonly string[] = []): void {
-    if (!existsSync(PROGRAM)) {
-      throw new Error("The program is not built: run npm run build (tsc -b) first");
-    }
     const flags = Object.entries(this.flags).map(([flag, value]) => `--${flag}=${value}`);
     const prefix = this.#launch?.prefix ?? [];
     const [program = "", ...args] = [

@@ -13,7 +13,6 @@ export function loadSchema(): Schema {
 }
 
 function readSchema(): Schema {
-  // These paths are valid from both `src` and `dist`.
   const kubernetes = read(new URL("../schema/kubernetes.json", import.meta.url));
   const gateway = read(new URL("../schema/gateway-1.json", import.meta.url));
   const snapshot = read(new URL("../schema/snapshot-1.json", import.meta.url));

@@ -101,7 +101,7 @@ export async function eventually<T>(
   }
 }
 
-/** The program as users run it; needs the build. */
+/** The program as users run it. */
 export const SAGONG_BINARY: string = fileURLToPath(
   new URL("../../cli/bin/sagong.mjs", import.meta.url),
 );

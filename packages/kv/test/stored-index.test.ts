@@ -225,15 +225,15 @@ describe("a start", () => {
 
   it("has all keys after a process was killed while it built the index", async () => {
     await removeFiles();
-    const built = new URL("../dist/", import.meta.url).href;
+    const source = new URL("../src/", import.meta.url).href;
     // The process writes its progress to the disk after each block, and kills itself after five.
     const script = `
       import { silentLogger as logger } from "@sagong/base";
       import { realClock } from "@sagong/base/real";
-      import { LevelBackend } from "${built}backend/level-backend.js";
-      import { readRecordedIdentity } from "${built}cluster/data-dir.js";
-      import { nodeMemberDisk } from "${built}disk/node-member-disk.js";
-      import { openState } from "${built}state/open-state.js";
+      import { LevelBackend } from "${source}backend/level-backend.ts";
+      import { readRecordedIdentity } from "${source}cluster/data-dir.ts";
+      import { nodeMemberDisk } from "${source}disk/node-member-disk.ts";
+      import { openState } from "${source}state/open-state.ts";
       const { scan } = LevelBackend.prototype;
       let blocks = 0;
       LevelBackend.prototype.scan = async function* (bounds) {

@@ -295,7 +295,7 @@ it("concurrent clusters share no ports, addresses or objects", async () => {
 });
 
 it("a cluster leaves nothing behind when the process that runs it is killed", async () => {
-  const entry = fileURLToPath(new URL("../dist/testing/index.js", import.meta.url));
+  const entry = fileURLToPath(new URL("../src/testing/index.ts", import.meta.url));
   const script = `
     import { startCluster } from ${JSON.stringify(entry)};
     const cluster = await startCluster();

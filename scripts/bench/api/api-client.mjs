@@ -10,8 +10,8 @@ import { once } from "node:events";
 import { connect } from "node:tls";
 import { realClock } from "@sagong/base/real";
 // Imported by path, because the package does not export the engine.
-import { ClientConnection } from "../../../packages/rpc/dist/http2/connection/client-connection.js";
-import { DEFAULT_LIMITS } from "../../../packages/rpc/dist/http2/connection/limits.js";
+import { ClientConnection } from "../../../packages/rpc/src/http2/connection/client-connection.ts";
+import { DEFAULT_LIMITS } from "../../../packages/rpc/src/http2/connection/limits.ts";
 
 const MIB = 1024 * 1024;
 const LIMITS = { ...DEFAULT_LIMITS, streamWindow: 16 * MIB, connectionWindow: 64 * MIB };

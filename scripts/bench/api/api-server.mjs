@@ -15,6 +15,7 @@ import {
   residentBytes,
   supervisedSpawnOptions,
 } from "../shared/clusters.mjs";
+import { importFrom } from "../shared/import-from.mjs";
 
 const MEMBERS = 3;
 const START_LIMIT_MS = 60_000;
@@ -28,15 +29,8 @@ const TXN_OPERATIONS = 2_048;
  * @returns {Promise<readonly string[]>}
  */
 export async function objectCacheNodeFlags(checkout) {
-  const { heapFlags } = await import(`${checkout}/packages/base/dist/index.js`);
-  if (heapFlags) return heapFlags(["apiserver"], process.versions.node).commandLine;
-  // Older checkouts have these files in the package "cluster".
-  const owner = existsSync(`${checkout}/packages/cluster/src`) ? "cluster" : "orchestrator";
-  const folder = `${checkout}/packages/${owner}/dist/layout`;
-  // Older checkouts, which `--before` measures, have the flags in parts.js.
-  const name = existsSync(`${folder}/component-commands.js`) ? "component-commands" : "parts";
-  const { API_SERVER_FLAGS, OBJECT_HOLDER_FLAGS = [] } = await import(`${folder}/${name}.js`);
-  return API_SERVER_FLAGS ?? OBJECT_HOLDER_FLAGS;
+  const { heapFlags } = await importFrom(checkout, "base", "index");
+  return heapFlags(["apiserver"], process.versions.node).commandLine;
 }
 
 export class BenchmarkServer {

@@ -9,7 +9,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, get } from "node:http";
 import { promisify } from "node:util";
 // Imported by path, because the package does not export ingresses.
-import { INGRESSES } from "../../../packages/api/dist/resources.js";
+import { INGRESSES } from "../../../packages/api/src/resources.ts";
 import { parseOutput, parseTimes } from "../shared/h2load.mjs";
 import { median } from "../shared/statistics.mjs";
 import { cpuMicrosWithChildren, MODES, waitUntil } from "./network-bench.mjs";

@@ -10,8 +10,8 @@ import { createServer } from "node:http";
 import { fileURLToPath } from "node:url";
 import { runTool } from "@sagong/network/nftables";
 // Imported by path, because the package does not export them.
-import { MachineRoutes } from "../../../packages/node/dist/agent/network/machine-routes.js";
-import { WireguardDevice } from "../../../packages/node/dist/agent/network/wireguard-device.js";
+import { MachineRoutes } from "../../../packages/node/src/agent/network/machine-routes.ts";
+import { WireguardDevice } from "../../../packages/node/src/agent/network/wireguard-device.ts";
 import { waitUntil } from "./network-bench.mjs";
 import { isUrlAnswering, runLoad } from "./speed.mjs";
 

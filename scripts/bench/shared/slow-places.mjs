@@ -5,8 +5,8 @@
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, rmSync } from "node:fs";
-import { ChaosNetwork } from "../../../test/dist/store/chaos/network.js";
-import { compileC } from "../../../test/dist/store/chaos/surroundings/compile-c.js";
+import { ChaosNetwork } from "../../../test/store/chaos/network.ts";
+import { compileC } from "../../../test/store/chaos/surroundings/compile-c.ts";
 
 /**
  * @typedef {object} Conditions

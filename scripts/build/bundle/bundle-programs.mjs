@@ -4,7 +4,7 @@
  * still loads code per command. Small libraries of plain JavaScript are included.
  */
 import { createHash } from "node:crypto";
-import { join, resolve, sep } from "node:path";
+import { basename, join, resolve, sep } from "node:path";
 import { rolldown } from "rolldown";
 import { commitOf, withCommitStamp } from "../stamp-commit.mjs";
 import { allowBundling, OLD_NODE_WARNING } from "./host-entries.mjs";
@@ -25,8 +25,8 @@ const ENTRIES = {
   main: "packages/cli/src/main.ts",
 };
 
-/** Matches the URL of a worker thread's built program, such as `../../dist/state/job-worker.js`. */
-const WORKER_URL = /new URL\("([./]+)dist\/([\w/-]+\/)?([\w-]+-worker)\.js", import\.meta\.url\)/;
+/** Matches the URL of a worker thread's program, such as `./job-worker.ts`. */
+const WORKER_URL = /new URL\("([\w./-]+-worker\.ts)", import\.meta\.url\)/;
 
 /**
  * Writes the modules and returns the paths of all included modules.
@@ -45,7 +45,7 @@ export async function bundlePrograms({ root, folder, external, isQuick = false }
     // the code that it uses, not everything in the same `index.ts`. As a result, `sagong node`
     // loads half as much code, and `sagong kv` a sixth.
     treeshake: { moduleSideEffects: (id) => !id.startsWith(join(root, "packages/")) },
-    resolve: { conditionNames: ["sagong-source", "node", "import", "default"] },
+    resolve: { conditionNames: ["node", "import", "default"] },
   };
   const bundle = await rolldown({
     ...common,
@@ -149,16 +149,16 @@ function workersPlugin(options) {
     name: "workers",
     transform: {
       // The bundler searches a text much faster than a pattern.
-      filter: { code: '-worker.js", import.meta.url' },
+      filter: { code: '-worker.ts", import.meta.url' },
       async handler(code, id) {
-        const [url = "", up = "", folder = "", name] = WORKER_URL.exec(code) ?? [];
-        const input = resolve(id, "..", up, "src", folder, `${name}.ts`);
+        const [url = "", path = ""] = WORKER_URL.exec(code) ?? [];
+        const input = resolve(id, "..", path);
         const source = sources.get(input) ?? (await bundleWorker({ ...options, input }));
         sources.set(input, source);
         const hash = createHash("sha256").update(source).digest("hex").slice(0, 8);
         const file = this.emitFile({
           type: "asset",
-          fileName: `chunks/${name}-${hash}.js`,
+          fileName: `chunks/${basename(path, ".ts")}-${hash}.js`,
           source,
         });
         return code.replace(url, `new URL(import.meta.ROLLUP_FILE_URL_${file})`);

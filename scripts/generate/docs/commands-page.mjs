@@ -3,8 +3,8 @@
 import { syncBuiltinESMExports } from "node:module";
 import os from "node:os";
 import { Readable } from "node:stream";
-import { COMMANDS } from "../../../packages/cli/dist/commands.js";
-import { sagongHelp } from "../../../packages/cli/dist/commands/help.js";
+import { COMMANDS } from "../../../packages/cli/src/commands.ts";
+import { sagongHelp } from "../../../packages/cli/src/commands/help.ts";
 import { GENERATED_NOTE } from "./markdown.mjs";
 
 /** A line of a list of commands: the name, optional aliases and arguments, and the description. */

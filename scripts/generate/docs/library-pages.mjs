@@ -1,8 +1,9 @@
 // @ts-check
-/** The reference of each entry of the package, from the declaration files that the build writes. */
+/** The reference of each entry of the package, from its declaration files. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as ts from "typescript/sync";
+import { writeDeclarations } from "../../build/bundle/write-declarations.mjs";
 import { root } from "../../lib/prepare.mjs";
 import { GENERATED_NOTE } from "./markdown.mjs";
 
@@ -19,8 +20,9 @@ const GUIDES = {
 
 /** @returns {Map<string, string>} path → text */
 export function libraryPages() {
-  const entries = entryFiles();
   const folder = mkdtempSync(`${tmpdir()}/sagong-library-`);
+  writeDeclarations(folder);
+  const entries = entryFiles(folder);
   const config = `${folder}/tsconfig.json`;
   const compilerOptions = { module: "nodenext", noLib: true, types: [] };
   writeFileSync(config, JSON.stringify({ compilerOptions, files: [...entries.values()] }));
@@ -41,8 +43,8 @@ export function libraryPages() {
   }
 }
 
-/** The name that users import → its declaration file in the workspace. */
-function entryFiles() {
+/** The name that users import → its declaration file. @param {string} folder */
+function entryFiles(folder) {
   /** @type {{ exports: Record<string, { types: string }> }} */
   const manifest = JSON.parse(readFileSync(`${root}package.json`, "utf8"));
   return new Map(
@@ -50,7 +52,7 @@ function entryFiles() {
       .filter(([, target]) => typeof target !== "string")
       .map(([entry, { types }]) => [
         entry.replace(".", "sagong"),
-        types.replace(/^\.\/dist\/types\/(\w+)\//, `${root}packages/$1/dist/`),
+        types.replace("./dist/types", folder),
       ]),
   );
 }

@@ -1,7 +1,7 @@
 // @ts-check
 /** The page about mutants. Their number and the gaps come from their definitions. */
-import { MUTANTS } from "../../../packages/robustness/dist/mutants/all-mutants.js";
-import { ETCD_NOT_COVERED } from "../../../packages/robustness/dist/mutants/etcd-mutants.js";
+import { MUTANTS } from "../../../packages/robustness/src/mutants/all-mutants.ts";
+import { ETCD_NOT_COVERED } from "../../../packages/robustness/src/mutants/etcd-mutants.ts";
 import { GENERATED_NOTE } from "./markdown.mjs";
 
 export function mutantsPage() {

@@ -1,7 +1,7 @@
 // @ts-check
 /** All generated pages and sections of the docs. This module imports built packages. */
 import { readFileSync } from "node:fs";
-import { storeFlagsPage } from "../../../packages/kv/dist/config/store-flags-page.js";
+import { storeFlagsPage } from "../../../packages/kv/src/config/store-flags-page.ts";
 import { root } from "../../lib/prepare.mjs";
 import { commandsPage } from "./commands-page.mjs";
 import { libraryPages } from "./library-pages.mjs";

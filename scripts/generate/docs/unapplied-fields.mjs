@@ -3,7 +3,7 @@
 import {
   FIELD_SUPPORT,
   IGNORED_GATEWAY_RESOURCES,
-} from "../../../packages/api/dist/kinds/support/field-support.js";
+} from "../../../packages/api/src/kinds/support/field-support.ts";
 import { table } from "./markdown.mjs";
 
 export function unappliedFieldsTable() {

@@ -6,8 +6,8 @@
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Machine } from "../../../test/dist/support/machines.js";
-import { retryUntil } from "../../../test/dist/support/until.js";
+import { Machine } from "../../../test/support/machines.ts";
+import { retryUntil } from "../../../test/support/until.ts";
 import { SAGONG, startNodeMachine } from "./node-machine.mjs";
 import { startRegistry } from "./registry.mjs";
 

@@ -13,8 +13,8 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { writeShellRoot } from "@sagong/node/testing";
-import { copyPrograms, writeNginxFiles } from "../../../test/dist/support/debian-images.js";
-import { writeSelfSignedCertificate } from "../../../test/dist/support/self-signed.js";
+import { copyPrograms, writeNginxFiles } from "../../../test/support/debian-images.ts";
+import { writeSelfSignedCertificate } from "../../../test/support/self-signed.ts";
 import { findProgram } from "./requirements.mjs";
 
 /**

@@ -7,8 +7,8 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, mkdirSync, openSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { removeControlGroup, runOnHost } from "../../../test/dist/deploy/support/test-server.js";
-import { Machine } from "../../../test/dist/support/machines.js";
+import { removeControlGroup, runOnHost } from "../../../test/deploy/support/test-server.ts";
+import { Machine } from "../../../test/support/machines.ts";
 import { root } from "../../lib/prepare.mjs";
 
 const BOOT = `${root}test/deploy/support/boot.sh`;

@@ -4,8 +4,8 @@
  * another layer and is caught within seconds. `npm run verify -- simulate-mutants` runs all of them.
  */
 import { describe, expect, it } from "vitest";
-import { mutantNamed } from "../../../packages/robustness/dist/mutants/all-mutants.js";
-import { testMutant } from "../../../packages/robustness/dist/mutants/test-mutant.js";
+import { mutantNamed } from "../../../packages/robustness/src/mutants/all-mutants.ts";
+import { testMutant } from "../../../packages/robustness/src/mutants/test-mutant.ts";
 import { mutantProcesses } from "./mutant-processes.mjs";
 
 const FAST = [

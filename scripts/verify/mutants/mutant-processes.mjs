@@ -5,8 +5,8 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
 /**
- * @typedef {import("../../../packages/robustness/dist/mutants/test-mutant.js").RunRequest} RunRequest
- * @typedef {import("../../../packages/robustness/dist/mutants/test-mutant.js").SeedRun} SeedRun
+ * @typedef {import("../../../packages/robustness/src/mutants/test-mutant.ts").RunRequest} RunRequest
+ * @typedef {import("../../../packages/robustness/src/mutants/test-mutant.ts").SeedRun} SeedRun
  */
 
 /** Minimum timeout of a run, which normally takes seconds. A larger `--minutes` raises it. */

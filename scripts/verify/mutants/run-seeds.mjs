@@ -4,12 +4,12 @@
  * in packages/robustness/src/mutants/test-mutant.ts). Each run prints a line of JSON to stdout. The
  * process ends after the first run with a violation. Exit code 2: the mutant could not be applied.
  */
-/** @typedef {import("../../../packages/robustness/dist/mutants/test-mutant.js").RunRequest} RunRequest */
+/** @typedef {import("../../../packages/robustness/src/mutants/test-mutant.ts").RunRequest} RunRequest */
 
 /** @type {RunRequest} */
 const { mutant, simulation, seeds, options, budgetMs } = JSON.parse(process.argv[2] ?? "");
 const { MUTANT_MARK, useMutant } =
-  await import("../../../packages/robustness/dist/mutants/mutant-loader.js");
+  await import("../../../packages/robustness/src/mutants/mutant-loader.ts");
 try {
   if (mutant !== undefined) useMutant(mutant);
 } catch (error) {
@@ -18,7 +18,7 @@ try {
 // Imported last, because the loader changes only modules that are imported after this point.
 const simulate = await simulationOf().catch(exitWithError);
 const { filterConclusive } =
-  await import("../../../packages/robustness/dist/mutants/test-mutant.js");
+  await import("../../../packages/robustness/src/mutants/test-mutant.ts");
 const found = Reflect.get(globalThis, Symbol.for(MUTANT_MARK));
 if (found !== mutant) {
   exitWithError(
@@ -39,23 +39,23 @@ process.exit(0);
 
 async function simulationOf() {
   if (simulation === "rollout") {
-    return (await import("../../../packages/robustness/dist/rollout/simulate-rollout.js"))
+    return (await import("../../../packages/robustness/src/rollout/simulate-rollout.ts"))
       .simulateRollout;
   }
   if (simulation === "raft") {
-    return (await import("../../../packages/robustness/dist/mutants/simulate-group.js"))
+    return (await import("../../../packages/robustness/src/mutants/simulate-group.ts"))
       .simulateGroup;
   }
   if (simulation === "space") {
-    return (await import("../../../packages/robustness/dist/simulation/simulate-space.js"))
+    return (await import("../../../packages/robustness/src/simulation/simulate-space.ts"))
       .simulateSpace;
   }
   if (simulation === "state") {
-    return (await import("../../../packages/robustness/dist/mutants/simulate-state.js"))
+    return (await import("../../../packages/robustness/src/mutants/simulate-state.ts"))
       .simulateState;
   }
   if (simulation === "year") {
-    return (await import("../../../test/dist/deploy/year/simulate-year.js")).simulateYear;
+    return (await import("../../../test/deploy/year/simulate-year.ts")).simulateYear;
   }
   if (simulation === "link") {
     const { simulateLink } = await import("@sagong/rpc/simulation");
@@ -65,7 +65,7 @@ async function simulationOf() {
       return { violations, digest: text ?? "" };
     };
   }
-  return (await import("../../../packages/robustness/dist/simulation/simulate.js")).simulate;
+  return (await import("../../../packages/robustness/src/simulation/simulate.ts")).simulate;
 }
 
 /** @param {unknown} error */

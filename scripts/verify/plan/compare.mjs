@@ -8,8 +8,8 @@ import {
 } from "./observe.mjs";
 
 /**
- * @typedef {import("../../../packages/insight/dist/fork/index.js").Outcome & { isComplete: boolean }} Outcome
- * @typedef {import("../../../packages/insight/dist/why/index.js").Answer} Answer
+ * @typedef {import("../../../packages/insight/src/fork/index.ts").Outcome & { isComplete: boolean }} Outcome
+ * @typedef {import("../../../packages/insight/src/why/index.ts").Answer} Answer
  * @typedef {{ code: number, outcome: Outcome }} Prediction
  * @typedef {import("./observe.mjs").Snapshot} Snapshot
  * @typedef {import("./read-holdings.mjs").Holdings} Holdings

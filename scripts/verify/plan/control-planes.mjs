@@ -6,7 +6,7 @@ import { closeSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { LOCAL_PROVISIONER } from "@sagong/api/types";
-import { startOriginalCluster } from "../../../test/dist/support/original-cluster.js";
+import { startOriginalCluster } from "../../../test/support/original-cluster.ts";
 import { freePorts, supervisedSpawnOptions } from "../../bench/shared/clusters.mjs";
 import { root } from "../../lib/prepare.mjs";
 import { NODE_NAMES } from "./generate-changes.mjs";

@@ -5,12 +5,12 @@
  */
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
-import { readArchive } from "../../../packages/orchestrator/dist/backup/backup-archive.js";
-import { backupsOf } from "../../../packages/orchestrator/dist/layout/backup-schedule.js";
+import { readArchive } from "../../../packages/orchestrator/src/backup/backup-archive.ts";
+import { backupsOf } from "../../../packages/orchestrator/src/layout/backup-schedule.ts";
 import { addressOf, DATA, WAIT_MS, waitUntil } from "./cluster.mjs";
 import { fetchText, podSpec, rollOut, webApp } from "./workloads.mjs";
 
-/** @typedef {import("../../../packages/orchestrator/dist/client/index.js").ClusterClient} ClusterClient */
+/** @typedef {import("../../../packages/orchestrator/src/client/index.ts").ClusterClient} ClusterClient */
 
 export const BACKUP_FLAGS = [
   `--backup-dir=${DATA}/backups`,

@@ -9,10 +9,10 @@ import { networkInterfaces } from "node:os";
 import { realClock } from "@sagong/base/real";
 import { ImageStore } from "@sagong/node/images";
 import { connectCluster } from "@sagong/orchestrator/client";
-import { buildTestImage } from "../../../packages/node/dist/agent/runtime/cri/testing/test-images.js";
-import { runOnHost } from "../../../test/dist/deploy/support/test-server.js";
-import { Machine } from "../../../test/dist/support/machines.js";
-import { retryUntil } from "../../../test/dist/support/until.js";
+import { buildTestImage } from "../../../packages/node/src/agent/runtime/cri/testing/test-images.ts";
+import { runOnHost } from "../../../test/deploy/support/test-server.ts";
+import { Machine } from "../../../test/support/machines.ts";
+import { retryUntil } from "../../../test/support/until.ts";
 import { SAGONG, startNodeMachine } from "../conformance/node-machine.mjs";
 import { FastClock } from "./fast-clock.mjs";
 

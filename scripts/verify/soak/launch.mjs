@@ -31,8 +31,8 @@ export async function launch(name, flags) {
   if (!flags["no-build"]) prepare();
   await bundleProgram();
   // Imported after the build, which creates these modules.
-  const { hasMachines } = await import("../../../test/dist/support/machines.js");
-  const { removeControlGroup } = await import("../../../test/dist/deploy/support/test-server.js");
+  const { hasMachines } = await import("../../../test/support/machines.ts");
+  const { removeControlGroup } = await import("../../../test/deploy/support/test-server.ts");
   if (!hasMachines()) process.exit(2);
   const site = mkdtempSync(`${tmpdir()}/sagong-${name}-`);
   const program = `${root}scripts/verify/soak/inside.mjs`;

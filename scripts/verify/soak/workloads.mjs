@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import http from "node:http";
 import https from "node:https";
-import { TEST_IMAGE } from "../../../packages/node/dist/agent/runtime/cri/testing/test-images.js";
+import { TEST_IMAGE } from "../../../packages/node/src/agent/runtime/cri/testing/test-images.ts";
 import { addressOf, CONTROL_PLANE, waitUntil } from "./cluster.mjs";
 
 /** @typedef {import("./cluster.mjs").Cluster} Cluster */

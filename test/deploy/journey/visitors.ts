@@ -17,7 +17,7 @@ export interface Visit {
   readonly order?: string | undefined;
 }
 
-const PROGRAM = fileURLToPath(new URL("visitors-main.js", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("visitors-main.ts", import.meta.url));
 const SHOWN_FAILURES_MAX = 8;
 
 /** Visits all servers during `work`, which sees the visits so far. */

@@ -26,9 +26,9 @@ export interface BootOptions {
 /** Adds the tests to the kit, and writes all of it to the file `disk`. */
 export function writeKitDisk(kit: string, disk: string): void {
   for (const name of ["matrix", "support"])
-    cpSync(`${repositoryRoot()}/test/dist/${name}`, `${kit}/tests/${name}`, { recursive: true });
+    cpSync(`${repositoryRoot()}/test/${name}`, `${kit}/tests/${name}`, { recursive: true });
   writeFileSync(`${kit}/tests/package.json`, '{ "type": "module" }\n');
-  writeFileSync(`${kit}/run`, `exec ${KIT}/bin/node ${KIT}/tests/matrix/vm/guest.js\n`);
+  writeFileSync(`${kit}/run`, `exec ${KIT}/bin/node ${KIT}/tests/matrix/vm/guest.ts\n`);
   execFileSync("mke2fs", ["-q", "-t", "ext4", "-d", kit, disk, KIT_DISK_SIZE]);
 }
 

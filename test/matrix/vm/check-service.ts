@@ -78,7 +78,7 @@ async function startPrivateRegistry(outside: Machine): Promise<string> {
   mkdirSync("/root/.docker");
   const config = { auths: { [REGISTRY_NAME]: { auth: LOGIN } } };
   writeFileSync("/root/.docker/config.json", JSON.stringify(config));
-  const gate = fileURLToPath(new URL("registry-gate.js", import.meta.url));
+  const gate = fileURLToPath(new URL("registry-gate.ts", import.meta.url));
   const words = [process.execPath, gate, cert, key, LOGIN, HTTPS_PORT, REGISTRY_PORT];
   await startDaemon(outside, words.join(" "), portCheckCommand(HTTPS_PORT));
   return cert;

@@ -20,7 +20,7 @@ export function limitedPod(image: string): object {
 
 /** Starts a DNS server outside, and tells systemd-resolved about it, as DHCP would. */
 export async function useOutsideDns(root: Shell, outside: Machine): Promise<void> {
-  const server = fileURLToPath(new URL("dns-server.js", import.meta.url));
+  const server = fileURLToPath(new URL("dns-server.ts", import.meta.url));
   const line = `${process.execPath} ${server} ${FOREIGN.name} ${FOREIGN.address}`;
   await startDaemon(outside, line, portCheckCommand(53));
   await root.runOrThrow(`resolvectl dns eth0 ${OUTSIDE_ADDRESS}`);

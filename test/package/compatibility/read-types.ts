@@ -13,14 +13,13 @@ export function readTypes(root: string): TypeGraph {
   const config = `${folder}/tsconfig.json`;
   const compilerOptions = {
     composite: false,
-    customConditions: ["sagong-source"],
     typeRoots: [`${repositoryRoot()}/node_modules/@types`],
     types: ["node"],
   };
   const files = [...entries.values()];
   writeFileSync(
     config,
-    JSON.stringify({ extends: `${root}/tsconfig.base.json`, compilerOptions, files }),
+    JSON.stringify({ extends: `${root}/tsconfig.json`, compilerOptions, files }),
   );
   const api = new ts.API({ cwd: folder });
   try {

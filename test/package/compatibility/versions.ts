@@ -26,8 +26,8 @@ export function versionAt(program: string): Version {
 export async function versionOfClone(): Promise<Version> {
   const cli = `${repositoryRoot()}/packages/cli`;
   const { program, type } = versionAt(`${cli}/bin/sagong.mjs`);
-  const { COMMANDS } = await import(`${cli}/dist/commands.js`);
-  const { typeCommand } = await import(`${cli}/dist/testing/type-command.js`);
+  const { COMMANDS } = await import(`${cli}/src/commands.ts`);
+  const { typeCommand } = await import(`${cli}/src/testing/type-command.ts`);
   return {
     program,
     type: async (words, env = {}) => {

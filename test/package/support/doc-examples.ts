@@ -19,6 +19,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { removeTreeSync } from "@sagong/base/real";
+import { writeDeclarations } from "../../../scripts/build/bundle/write-declarations.mjs";
 import { repositoryRoot } from "../../support/repository-root.ts";
 import { run } from "../../support/tools.ts";
 
@@ -75,7 +76,6 @@ export class ExampleProject {
     for (const folder of ["src", "work", "tmp", "node_modules", "node_modules/sagong"])
       mkdirSync(join(this.#folder, folder));
     const modules = {
-      "sagong/packages": "packages",
       "sagong/dist": "node_modules/.cache/sagong",
       "@types": "node_modules/@types",
       vitest: "node_modules/vitest",
@@ -97,9 +97,7 @@ export class ExampleProject {
 
   /** Compiles the examples. Rejects with the output of the compiler. */
   async compile(): Promise<void> {
-    const script = join(root, "scripts/build/bundled-program.mjs"); // Scripts have no declarations.
-    const { bundleProgram } = (await import(script)) as { bundleProgram: () => Promise<void> };
-    await bundleProgram();
+    writeDeclarations(join(this.#folder, "node_modules/sagong/types"));
     const tsc = join(root, "node_modules/typescript/bin/tsc");
     const { code, stdout } = await run(process.execPath, [tsc, "--project", this.#folder]);
     if (code !== 0) throw new Error(`The examples do not compile:\n${stdout}`);
@@ -147,7 +145,7 @@ function workspaceManifest(): object {
     .filter(([, target]) => typeof target !== "string")
     .map(([entry, { types, ...code }]) => [
       entry,
-      { types: types.replace(/^\.\/dist\/types\/(\w+)\//, "./packages/$1/dist/"), ...code },
+      { types: types.replace("./dist/", "./"), ...code },
     ]);
   return { name: "sagong", type: "module", exports: Object.fromEntries(entries) };
 }

@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { repositoryRoot } from "../../support/repository-root.ts";
 import { type Flags, StoreProcess } from "../../support/store-process.ts";
 
-const PROGRAM = join(repositoryRoot(), "test/dist/store/oracle/start-member.js");
+const PROGRAM = join(repositoryRoot(), "test/store/oracle/start-member.ts");
 /** The member truncates its log after this many entries, so that a new member needs a snapshot. */
 export const LOG_ENTRIES = 200;
 

@@ -11,10 +11,10 @@ const urlOf = (path: string): string => pathToFileURL(join(repositoryRoot(), pat
 
 const mutant = process.env["SAGONG_MUTANT"];
 if (mutant !== undefined) {
-  const { useMutant } = await import(urlOf("packages/robustness/dist/mutants/mutant-loader.js"));
+  const { useMutant } = await import(urlOf("packages/robustness/src/mutants/mutant-loader.ts"));
   useMutant(mutant);
 }
 // Imported late, because the loader changes only modules that are imported after this point.
 const { STORE_LIMITS, TINY_LIMITS } = await import("@sagong/kv/testing");
 Object.assign(STORE_LIMITS, TINY_LIMITS);
-await import(urlOf("packages/cli/dist/main.js"));
+await import(urlOf("packages/cli/src/main.ts"));

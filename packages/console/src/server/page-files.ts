@@ -12,38 +12,41 @@ const SCRIPT = "text/javascript; charset=utf-8";
 // Each URL is a literal, so that the bundler finds the file and adds it to the package.
 const FILES: Readonly<Record<string, { readonly url: URL; readonly type: string }>> = {
   "/": {
-    url: new URL("../../dist/page/console.html", import.meta.url),
+    url: new URL("../../../../node_modules/.cache/sagong-page/console.html", import.meta.url),
     type: "text/html; charset=utf-8",
   },
   "/icon.svg": {
-    url: new URL("../../dist/page/icon.svg", import.meta.url),
+    url: new URL("../../../../node_modules/.cache/sagong-page/icon.svg", import.meta.url),
     type: "image/svg+xml",
   },
   "/console.css": {
-    url: new URL("../../dist/page/console.css", import.meta.url),
+    url: new URL("../../../../node_modules/.cache/sagong-page/console.css", import.meta.url),
     type: "text/css; charset=utf-8",
   },
   "/yaml-editor.js": {
-    url: new URL("../../dist/page/yaml-editor.js", import.meta.url),
+    url: new URL("../../../../node_modules/.cache/sagong-page/yaml-editor.js", import.meta.url),
     type: SCRIPT,
   },
   "/pod-terminal.js": {
-    url: new URL("../../dist/page/pod-terminal.js", import.meta.url),
+    url: new URL("../../../../node_modules/.cache/sagong-page/pod-terminal.js", import.meta.url),
     type: SCRIPT,
   },
   "/draw-plot.js": {
-    url: new URL("../../dist/page/draw-plot.js", import.meta.url),
+    url: new URL("../../../../node_modules/.cache/sagong-page/draw-plot.js", import.meta.url),
     type: SCRIPT,
   },
   "/topology-graph.js": {
-    url: new URL("../../dist/page/topology-graph.js", import.meta.url),
+    url: new URL("../../../../node_modules/.cache/sagong-page/topology-graph.js", import.meta.url),
     type: SCRIPT,
   },
   "/shared.js": {
-    url: new URL("../../dist/page/shared.js", import.meta.url),
+    url: new URL("../../../../node_modules/.cache/sagong-page/shared.js", import.meta.url),
     type: SCRIPT,
   },
-  "/console.js": { url: new URL("../../dist/page/console.js", import.meta.url), type: SCRIPT },
+  "/console.js": {
+    url: new URL("../../../../node_modules/.cache/sagong-page/console.js", import.meta.url),
+    type: SCRIPT,
+  },
 };
 
 const read = new Map<string, PageFile>();

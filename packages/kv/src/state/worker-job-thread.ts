@@ -6,7 +6,7 @@ import { Worker } from "node:worker_threads";
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
 import type { JobReply, JobRequest, JobThread } from "../mvcc/job-host.ts";
 
-const PROGRAM = new URL("../../dist/state/job-worker.js", import.meta.url);
+const PROGRAM = new URL("./job-worker.ts", import.meta.url);
 /** An idle or hanging worker ends after this time. After a failure, none starts for this time. */
 const QUIET_MS = 60_000;
 /** Jobs keep almost no objects. V8's default would take 48 MiB or more. */

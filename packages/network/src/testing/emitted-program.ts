@@ -1,6 +1,6 @@
 /**
  * Bundles one of our programs into a separate folder, so that a test can run it in another process
- * without a build. Types are not checked, because the build does that.
+ * that starts quickly.
  */
 import { basename, join } from "node:path";
 import { build } from "rolldown";
@@ -10,7 +10,6 @@ export async function emitProgram(entry: string, target: string): Promise<string
   await build({
     input: entry,
     platform: "node",
-    resolve: { conditionNames: ["sagong-source", "node", "import", "default"] },
     output: { dir: target, entryFileNames: "[name].mjs", chunkFileNames: "[name].mjs" },
     // Copies files that a module reads beside it.
     experimental: { resolveNewUrlToAsset: true },

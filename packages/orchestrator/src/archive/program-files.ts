@@ -41,9 +41,9 @@ const UNUSED =
 
 /** Finds the running program. `entry` is the module in `codeDir` that starts it. */
 export function findOwnProgram(): ProgramLocation & { readonly entry: string } {
-  // This module is in a chunk of the bundle, or in a package beside or below the built `cli`.
+  // This module is in a chunk of the bundle, or in the source of a clone, which has a bundle.
   const codeDir = ancestors(fileURLToPath(import.meta.url), dirname)
-    .flatMap((folder) => [folder, join(folder, "cli/dist"), join(folder, "dist")])
+    .flatMap((folder) => [folder, join(folder, "node_modules/.cache/sagong")])
     .find((folder) => ["main.js", "program.js"].every((name) => existsSync(join(folder, name))));
   if (codeDir === undefined) throw new Error("Cannot find the folder of the running program");
   const packageDir = ancestors(codeDir, dirname).find((one) =>

@@ -15,7 +15,7 @@ import { identifyProcess, removeTreeSync } from "@sagong/base/real";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { openSelfCleaningFolder } from "./guarded-folder.ts";
 
-const MODULE = fileURLToPath(new URL("../../dist/testing/guarded-folder.js", import.meta.url));
+const MODULE = fileURLToPath(new URL("./guarded-folder.ts", import.meta.url));
 
 const started: ChildProcess[] = [];
 afterEach(() => {
@@ -89,7 +89,7 @@ describe("openSelfCleaningFolder()", () => {
         import { execFileSync } from "node:child_process";
         import { mkdirSync } from "node:fs";
         import { openSelfCleaningFolder } from ${JSON.stringify(MODULE)};
-        import { removeFolder } from ${JSON.stringify(join(MODULE, "../../layout/remove-folder.js"))};
+        import { removeFolder } from ${JSON.stringify(join(MODULE, "../../layout/remove-folder.ts"))};
         for (const end of [(one) => one.remove(), () => process.kill(process.pid, "SIGKILL")]) {
           const folder = await openSelfCleaningFolder(process.env);
           const place = folder.path + "/" + process.argv[1];

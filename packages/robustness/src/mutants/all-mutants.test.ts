@@ -1,24 +1,22 @@
 import { readFileSync } from "node:fs";
+import { stripTypeScriptTypes } from "node:module";
 import { describe, expect, it } from "vitest";
 import { MUTANTS, mutantNamed } from "./all-mutants.ts";
 import { ETCD_MUTANTS, ETCD_NOT_COVERED } from "./etcd-mutants.ts";
-import { compiledPathOf, mutate } from "./mutant.ts";
+import { mutate } from "./mutant.ts";
 
 const ROOT = new URL("../../../../", import.meta.url);
 
-function readCompiledFile(file: string): string {
-  return readFileSync(new URL(compiledPathOf({ file }), ROOT), "utf8");
-}
-
 describe("MUTANTS", () => {
   it.each(MUTANTS.map((mutant) => [mutant.name, mutant] as const))(
-    "%s matches each of its patterns once in the built file",
+    "%s matches each of its patterns once in the source",
     (_name, mutant) => {
-      const code = readCompiledFile(mutant.file);
+      const code = readFileSync(new URL(mutant.file, ROOT), "utf8");
 
       const mutated = mutate(code, mutant);
 
       expect(mutated).not.toBe(code);
+      expect(() => stripTypeScriptTypes(mutated)).not.toThrow();
     },
   );
 

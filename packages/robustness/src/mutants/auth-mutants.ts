@@ -70,8 +70,8 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
     file: "packages/kv/src/auth/auth-records.ts",
     edits: [
       {
-        find: "const name = toBinaryString(key);\n        const sum",
-        replace: "const name = String(key);\n        const sum",
+        find: "const name = toBinaryString(key);\n    const sum",
+        replace: "const name = String(key);\n    const sum",
       },
     ],
     expects: ["liveness", "no-crash"],

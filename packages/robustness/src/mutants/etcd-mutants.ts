@@ -113,8 +113,8 @@ export const ETCD_MUTANTS: readonly Mutant[] = [
     file: "packages/kv/src/state/kv-state-machine.ts",
     edits: [
       {
-        find: "const mark = {\n            index: this.#index,",
-        replace: "const mark = {\n            index: this.#index - entries.length,",
+        find: "const mark = {\n      index: this.#index,",
+        replace: "const mark = {\n      index: this.#index - entries.length,",
       },
     ],
     expects: ["members-equal", "members-equal-hash", "linearizable", "no-crash", "raft-hard-state"],
@@ -157,9 +157,9 @@ export const ETCD_MUTANTS: readonly Mutant[] = [
     file: "packages/kv/src/rpc/watch-session.ts",
     edits: [
       {
-        find: "this.#taken = [];\n        this.#takenBytes = 0;\n        this.outbox.send(taken);",
+        find: "this.#taken = [];\n    this.#takenBytes = 0;\n    this.outbox.send(taken);",
         replace:
-          "this.#taken = taken.slice(0, -1).slice(-1);\n        this.#takenBytes = 0;\n        this.outbox.send(taken);",
+          "this.#taken = taken.slice(0, -1).slice(-1);\n    this.#takenBytes = 0;\n    this.outbox.send(taken);",
       },
     ],
     expects: ["watch-unique", "watch-ordered"],
@@ -172,8 +172,8 @@ export const ETCD_MUTANTS: readonly Mutant[] = [
     file: "packages/kv/src/watch/cohort.ts",
     edits: [
       {
-        find: "                watcher.from = Math.max(watcher.from, this.#position);",
-        replace: "                watcher.from = to + 1;",
+        find: "        watcher.from = Math.max(watcher.from, this.#position);",
+        replace: "        watcher.from = to + 1;",
       },
     ],
     expects: ["watch-reliable", "watch-resumable", "no-acknowledged-write-lost"],
@@ -186,9 +186,9 @@ export const ETCD_MUTANTS: readonly Mutant[] = [
     file: "packages/kv/src/mvcc/mvcc-store.ts",
     edits: [
       {
-        find: "restoreState({ revision, compactRevision }, { data, isVerified }) {\n        this.#revision = revision;",
+        find: "isVerified: boolean },\n  ): void {\n    this.#revision = revision;",
         replace:
-          "restoreState({ revision, compactRevision }, { data, isVerified }) {\n        this.#revision = compactRevision > 0 ? compactRevision : revision;",
+          "isVerified: boolean },\n  ): void {\n    this.#revision = compactRevision > 0 ? compactRevision : revision;",
       },
     ],
     expects: ["linearizable", "members-equal", "no-crash", "members-equal-hash", "liveness"],

@@ -53,9 +53,9 @@ export const KV_MUTANTS: readonly Mutant[] = [
     file: `${KV}/consensus/linearizable-reads.ts`,
     edits: [
       {
-        find: "for (const reader of readers)\n            reader.readable();",
+        find: "for (const reader of readers) reader.readable();",
         replace:
-          "for (const reader of [...readers, ...this.#nextReaders.splice(0)])\n            reader.readable();",
+          "for (const reader of [...readers, ...this.#nextReaders.splice(0)]) reader.readable();",
       },
     ],
     expects: ["linearizable"],
@@ -258,7 +258,7 @@ export const KV_MUTANTS: readonly Mutant[] = [
     class: "own: rebuild",
     mistake: "a member that has just started answers serializable reads and watches at once",
     file: `${KV}/consensus/startup-gate.ts`,
-    edits: [{ find: `#phase = "behind";`, replace: `#phase = "open";` }],
+    edits: [{ find: `"closed" = "behind";`, replace: `"closed" = "open";` }],
     expects: ["member-monotonic"],
     hints: { faults: ["kill-all", "kill-majority"] },
   },

@@ -57,9 +57,9 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     file: `${CLUSTER}/membership-follower.ts`,
     edits: [
       {
-        find: "if (!isPresent || !members.some(({ id }) => id === memberId))\n            return;",
+        find: "if (!isPresent || !members.some(({ id }) => id === memberId)) return;",
         replace:
-          "if (!isPresent || !members.some(({ id }) => id === memberId))\n            return membership.isRemoved(memberId) ? this.leave() : undefined;",
+          "if (!isPresent || !members.some(({ id }) => id === memberId)) return membership.isRemoved(memberId) ? this.leave() : undefined;",
       },
     ],
     expects: ["liveness", "no-crash"],

@@ -3,8 +3,8 @@ import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
 import { MUTANT_MARK } from "./mutant-loader.ts";
 
-const DIST = new URL("../../dist/mutants/", import.meta.url).href;
-const QUORUM = new URL("../../../raft/dist/core/quorum.js", import.meta.url).href;
+const LOADER = new URL("mutant-loader.ts", import.meta.url).href;
+const QUORUM = new URL("../../../raft/src/core/quorum.ts", import.meta.url).href;
 
 /**
  * Runs a separate process. Returns the commit index computed from three members' answers, and the
@@ -12,7 +12,7 @@ const QUORUM = new URL("../../../raft/dist/core/quorum.js", import.meta.url).hre
  */
 async function runMutantInSubprocess(mutant: string | undefined): Promise<unknown> {
   const script = `
-    import { useMutant } from "${DIST}mutant-loader.js";
+    import { useMutant } from "${LOADER}";
     const mutant = ${JSON.stringify(mutant) ?? "undefined"};
     if (mutant) useMutant(mutant);
     const { quorumIndex } = await import("${QUORUM}");

@@ -1,5 +1,5 @@
 /**
- * Loads a mutant into a process: a hook for Node's module loader rewrites one compiled file when it
+ * Loads a mutant into a process: a hook for Node's module loader rewrites one source file when it
  * is loaded.
  *
  * If a mutant were not loaded, it would appear to survive. So the changed file sets
@@ -9,7 +9,7 @@
 import { type LoadFnOutput, registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
 import { mutantNamed } from "./all-mutants.ts";
-import { compiledPathOf, type Mutant, mutate } from "./mutant.ts";
+import { type Mutant, mutate } from "./mutant.ts";
 
 export const MUTANT_MARK = "sagong.mutant";
 
@@ -21,7 +21,7 @@ export function useMutant(name: string): void {
 function mutateModule(url: string, loaded: LoadFnOutput, mutant: Mutant): LoadFnOutput {
   if (!url.startsWith("file:")) return loaded;
   const path = fileURLToPath(url).replaceAll("\\", "/");
-  if (!path.endsWith(`/${compiledPathOf(mutant)}`)) return loaded;
+  if (!path.endsWith(`/${mutant.file}`)) return loaded;
   const { source } = loaded;
   if (source === undefined || source === null) throw new Error(`Cannot mutate ${url}: no source`);
   const code = typeof source === "string" ? source : new TextDecoder().decode(source);

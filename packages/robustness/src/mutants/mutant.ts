@@ -1,6 +1,6 @@
 /**
  * A mutant is the real code with one mistake. If the suite does not find it, the suite has a gap. A
- * mutant is data: texts that are replaced in one compiled file when a process loads it
+ * mutant is data: texts that are replaced in one source file when a process loads it
  * (`mutant-loader.ts`). No file on disk is changed, and other processes are not affected.
  */
 
@@ -63,7 +63,7 @@ export interface Mutant {
 export type SimulationName = "store" | "rollout" | "raft" | "state" | "space" | "link" | "year";
 
 export interface Edit {
-  /** Text to find in the compiled JavaScript, which has no types. Must occur exactly once. */
+  /** Text to find in the source. Must occur exactly once. */
   readonly find: string;
   readonly replace: string;
 }
@@ -89,12 +89,7 @@ export interface MutantHints {
   readonly seed?: number;
 }
 
-/** The compiled file for `file`, relative to the repository's root. */
-export function compiledPathOf({ file }: Pick<Mutant, "file">): string {
-  return file.replace(/^(packages\/[^/]+)\/src\//, "$1/dist/").replace(/\.ts$/, ".js");
-}
-
-/** Returns the compiled code with the mistake. Throws if a text does not occur exactly once. */
+/** Returns the source with the mistake. Throws if a text does not occur exactly once. */
 export function mutate(code: string, { name, file, edits }: Mutant): string {
   let mutated = code;
   for (const { find, replace } of edits) {
@@ -102,7 +97,7 @@ export function mutate(code: string, { name, file, edits }: Mutant): string {
     const count = code.split(find).length - 1;
     if (count !== 1) {
       throw new Error(
-        `Cannot make the mutant ${name}: its text is ${count} times in ${file} as compiled, expected once: ${find}`,
+        `Cannot make the mutant ${name}: its text is ${count} times in ${file}, expected once: ${find}`,
       );
     }
     mutated = mutated.replace(find, () => replace);

@@ -94,7 +94,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     mistake:
       "the folder is not synced after a new segment was created, so a power loss removes the segment",
     file: `${LOG}/write-ahead-log.ts`,
-    edits: [{ find: "}));\n        await files.sync();", replace: "}));" }],
+    edits: [{ find: "}),\n    );\n    await files.sync();", replace: "}),\n    );" }],
     expects: ["linearizable", "raft-leader-completeness", "no-crash", "raft-log-matching"],
     hints: { seed: 5, members: 1, faults: ["power-loss-all"] },
   },
@@ -166,7 +166,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     file: "packages/kv/src/state/kv-state-machine.ts",
     edits: [
       {
-        find: "medium.put(APPLIED_MARK_KEY, sealValue(APPLIED_MARK_KEY, AppliedMark.encode(mark)));\n        store.phase.commitBatch();",
+        find: "medium.put(APPLIED_MARK_KEY, sealValue(APPLIED_MARK_KEY, AppliedMark.encode(mark)));\n    store.phase.commitBatch();",
         replace:
           "store.phase.commitBatch();\n        medium.put(APPLIED_MARK_KEY, sealValue(APPLIED_MARK_KEY, AppliedMark.encode(mark)));",
       },

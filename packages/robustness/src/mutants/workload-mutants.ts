@@ -132,7 +132,7 @@ const MISTAKES: readonly Mistake[] = [
     class: "own: evictions",
     mistake: "pods that are not ready count as healthy for a disruption budget",
     file: `${CONTROLLERS}/disruption/plan.ts`,
-    find: "isReady(pod)).length",
+    find: "isReady(pod),\n  ).length",
     replace: "true).length",
     expects: ["budget-kept"],
     workload: "disruption-budget",

@@ -75,7 +75,6 @@ function bundle(): string {
   return `"use strict";\n{\n${bodies.join("\n")}}\n`;
 }
 
-/** Reads a part of the page from its source folder. Also works from `dist`. */
 function readAsset(name: string): string {
-  return readFileSync(new URL(`../../src/report/page/${name}`, import.meta.url), "utf8");
+  return readFileSync(new URL(`page/${name}`, import.meta.url), "utf8");
 }

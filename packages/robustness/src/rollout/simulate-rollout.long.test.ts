@@ -14,7 +14,7 @@ import { WORKLOADS } from "./workloads/all-workloads.ts";
 
 const TIMEOUT_MS = 240_000;
 const FIRST_SEED = 1;
-const PROGRAM = new URL("../../dist/rollout/run-rollout-seeds.js", import.meta.url).href;
+const PROGRAM = new URL("./run-rollout-seeds.ts", import.meta.url).href;
 /**
  * Almost nothing outlives a run. These flags make garbage collection rare, and avoid GC threads
  * that would wait for a core.

@@ -14,8 +14,6 @@ const SEEDS = Array.from({ length: 8 }, (_, i) => 1_000 + i);
 const SAFETY_MS = 20_000;
 /** Long enough for a busy machine. */
 const TIMEOUT_MS = 240_000;
-/** The digest covers status messages. They name the commit in a build, but not in the source. */
-const SAME_IN_BUILD = process.env["TEST_BUILT_CODE"] === "true" ? "digest" : "simulatedMs";
 
 describe("simulate()", () => {
   const worker = new SimulationWorker();
@@ -41,7 +39,7 @@ describe("simulate()", () => {
         const options = { seed, conditions, safetyMs: 10_000 };
         const first = await simulate(options);
         expect((await simulate({ ...options, keepEvents: 1_000 })).digest).toBe(first.digest);
-        expect((await worker.run(options))[SAME_IN_BUILD]).toBe(first[SAME_IN_BUILD]);
+        expect((await worker.run(options)).digest).toBe(first.digest);
         expect(first.digest).not.toBe((await simulate({ ...options, seed: seed + 100 })).digest);
       }
     },

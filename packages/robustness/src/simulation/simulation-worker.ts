@@ -7,7 +7,7 @@ import { realClock } from "@sagong/base/real";
 import type { MeasuredResult, SimulateOptions } from "./simulation.ts";
 
 /** The compiled program, even if this file is not compiled. */
-const PROGRAM = fileURLToPath(new URL("../../dist/simulation/worker-main.js", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("./worker-main.ts", import.meta.url));
 const MIB = 1_048_576;
 /**
  * Candidate sizes for V8's young generation. A run allocates about 200 MB and keeps little of it.

@@ -14,9 +14,9 @@
 import { connect } from "node:net";
 import { once } from "node:events";
 // Imported by path, because the package does not export the engine.
-import { Flag, FrameType } from "../../../../packages/rpc/dist/http2/frames/frame.js";
-import { HpackDecoder } from "../../../../packages/rpc/dist/http2/hpack/hpack-decoder.js";
-import { HpackEncoder } from "../../../../packages/rpc/dist/http2/hpack/hpack-encoder.js";
+import { Flag, FrameType } from "../../../../packages/rpc/src/http2/frames/frame.ts";
+import { HpackDecoder } from "../../../../packages/rpc/src/http2/hpack/hpack-decoder.ts";
+import { HpackEncoder } from "../../../../packages/rpc/src/http2/hpack/hpack-encoder.ts";
 import { FrameReader, FrameWriter, settingsPayload, uint32 } from "./frames.mjs";
 import { MessageSplitter } from "./message-cutter.mjs";
 

@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { request } from "node:https";
 import { buffer, text } from "node:stream/consumers";
-import { retryUntil } from "../../../../test/dist/support/until.js";
+import { retryUntil } from "../../../../test/support/until.ts";
 import { findDifferences } from "./differences.mjs";
 
 /**

@@ -2,7 +2,7 @@
 /** Installs, upgrades and removes one project with helm and kubectl, through a mirror. */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
-import { run } from "../../../../test/dist/support/tools.js";
+import { run } from "../../../../test/support/tools.ts";
 import { root } from "../../../lib/prepare.mjs";
 import { DEFINITIONS } from "./mirror.mjs";
 

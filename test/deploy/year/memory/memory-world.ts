@@ -63,7 +63,7 @@ const TYPING_MS = 2_000;
 const PATIENCE = { tries: 20, pauseMs: 2_000 };
 
 const importCli = (path: string): Promise<Record<string, unknown>> =>
-  import(pathToFileURL(`${repositoryRoot()}/packages/cli/dist/${path}.js`).href);
+  import(pathToFileURL(`${repositoryRoot()}/packages/cli/src/${path}.ts`).href);
 const COMMANDS = (await importCli("commands"))["COMMANDS"] as Map<string, () => Promise<Command>>; // The program has no types.
 // Virtual time does not wait for an import.
 for (const name of [...PROJECT_COMMANDS, "why", "delete"]) await COMMANDS.get(name)?.();

@@ -17,7 +17,7 @@ interface OwnVolumes {
   };
 }
 
-const MODULE = `${repositoryRoot()}/packages/orchestrator/dist/backup/own-volumes.js`;
+const MODULE = `${repositoryRoot()}/packages/orchestrator/src/backup/own-volumes.ts`;
 const { LocalVolumes } = (await import(pathToFileURL(MODULE).href)) as OwnVolumes; // The package does not export it.
 const codec = new ObjectCodec({ schema: loadSchema() });
 

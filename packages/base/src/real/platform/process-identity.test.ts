@@ -33,8 +33,7 @@ describe("isSameProcess() on a system without /proc", () => {
   beforeEach(async () => {
     vi.resetModules();
     vi.doMock("./platform.ts", () => ({ IS_LINUX: false, IS_MACOS: true, IS_WINDOWS: false }));
-    // Node loads the built module by itself, without the mock.
-    macos = await vi.importActual("./process-identity.ts?source");
+    macos = await import("./process-identity.ts");
     vi.stubEnv("TZ", "KST-9");
   });
   afterEach(() => {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { canCreateNetworkNamespaces } from "@sagong/base/testing";
 import { expect, it, onTestFinished } from "vitest";
 
-const MODULE = new URL("../../../dist/agent/network/machine-routes.js", import.meta.url).href;
+const MODULE = new URL("./machine-routes.ts", import.meta.url).href;
 const SET_ROUTES = `
   import { MachineRoutes } from ${JSON.stringify(MODULE)};
   const routes = ["fd00:244:0:1::/64", "10.244.1.0/24"].map((cidr) => ({ cidr, node: "10.10.0.2", isTunnelled: true }));

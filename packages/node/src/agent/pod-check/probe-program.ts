@@ -32,7 +32,6 @@ interface ProbeTarget {
 /** The reason for each step that has failed. */
 export type ProbeAnswer = Readonly<Partial<Record<"name" | "service" | "pod", string>>>;
 
-// This path is valid from both `src` and `dist`.
 const PROGRAM = new URL("../../../programs/pod-probe.cjs", import.meta.url);
 
 /** The command contains the program's text, because the container cannot see its file. */

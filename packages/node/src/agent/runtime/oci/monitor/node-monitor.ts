@@ -20,7 +20,6 @@ import { findTool, type Runc, startError, TOOL_ENVIRONMENT } from "../runc.ts";
 import type { ContainerMonitor, StartedContainer, StartOptions } from "./container-monitor.ts";
 import { SYSTEM_CALLS } from "./system-calls.ts";
 
-// This path is valid from both `src` and `dist`.
 const PROGRAM = new URL("../../../../../programs/container-monitor.pl", import.meta.url);
 const NOT_RUNNING: readonly string[] = ["ENOENT", "ECONNREFUSED"];
 

@@ -1,12 +1,15 @@
 // @ts-check
 /**
- * Copies the workspace's compiled type declarations that the package's entries need. Each import
+ * Writes the type declarations that the package's entries need. Each import
  * points directly to the file that declares the name. An `index.ts` only re-exports names, so only
  * the entries' own `index.ts` files are shipped. Declarations that only other `index.ts` files need
  * are left out, too.
  */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
+import { root, TSC } from "../../lib/prepare.mjs";
 
 /** Matches `import type { A, B as C } from "x";` on one or several lines. */
 const STATEMENT = /^(import|export)( type)? \{([^}]*)\} from "([^"]+)";$/gm;
@@ -19,30 +22,40 @@ const OTHER = /^(?:import|export \*)[^{\n]*"[^"]+";$|^[^*\n]*\bimport\("[^"]+"\)
 const DISPOSABLE = /\b(?:Async)?Disposable\b|\bSymbol\.(?:asyncDispose|dispose)\b/;
 const DISPOSABLE_LIBRARY = '/// <reference lib="esnext.disposable" />\n';
 
-/**
- * @param {{ root: string, folder: string, entries: readonly string[] }} options
- * `entries`: their paths in `folder`, for example `orchestrator/client/index.d.ts`.
- */
-export function copyDeclarations({ root, folder, entries }) {
-  const packages = join(root, "packages");
-  const waiting = entries.map((entry) => entry.replace("/", "/dist/"));
+/** @param {string} folder Gets the content of the package's `dist/types`. */
+export function writeDeclarations(folder) {
+  using emitted = mkdtempDisposableSync(join(tmpdir(), "sagong-declarations-"));
+  const flags =
+    "--noCheck --noEmit false --emitDeclarationOnly --incremental false --tsBuildInfoFile null".split(
+      " ",
+    );
+  const paths = ["-p", "tsconfig.node.json", "--rootDir", "packages", "--outDir", emitted.path];
+  execFileSync(process.execPath, [TSC, ...paths, ...flags], { cwd: root, stdio: "inherit" });
+  copyDeclarations(emitted.path, folder);
+}
+
+/** @param {string} packages The compiler's output. @param {string} folder */
+function copyDeclarations(packages, folder) {
+  const { exports } = JSON.parse(readFileSync(`${root}package.json`, "utf8"));
+  /** @type {string[]} */
+  const waiting = Object.values(exports).flatMap(
+    ({ types }) => types?.replace(/^\.\/dist\/types\/(\w+)/, "$1/src") ?? [],
+  );
   const seen = new Set(waiting);
   for (const path of waiting) {
     const text = readFileSync(join(packages, path), "utf8");
-    const rewritten = text
-      .replace(/^\/\/# sourceMappingURL=.*\n?/m, "")
-      .replaceAll(STATEMENT, (statement, verb, type = "", names, specifier) => {
-        if (specifier.startsWith("node:")) return statement;
-        const found = findDeclarations(packages, resolve(packages, path, specifier), names);
-        return [...found]
-          .map(([target, items]) => {
-            if (!seen.has(target)) waiting.push(target);
-            seen.add(target);
-            const from = relativeTo(packagePathOf(path), packagePathOf(target));
-            return `${verb}${type} { ${items.join(", ")} } from "${from}";`;
-          })
-          .join("\n");
-      });
+    const rewritten = text.replaceAll(STATEMENT, (statement, verb, type = "", names, specifier) => {
+      if (specifier.startsWith("node:")) return statement;
+      const found = findDeclarations(packages, resolve(path, specifier), names);
+      return [...found]
+        .map(([target, items]) => {
+          if (!seen.has(target)) waiting.push(target);
+          seen.add(target);
+          const from = relativeTo(packagePathOf(path), packagePathOf(target));
+          return `${verb}${type} { ${items.join(", ")} } from "${from}";`;
+        })
+        .join("\n");
+    });
     const [other] = OTHER.exec(rewritten) ?? [];
     if (other)
       throw new Error(`Cannot ship the types of ${path}: expected named imports: ${other}`);
@@ -85,42 +98,40 @@ function declarationOf(packages, path, name) {
   for (const [, verb, , names = "", specifier = ""] of text.matchAll(STATEMENT)) {
     const item = new RegExp(`(?:^|[\\s,])(?:(\\w+) as )?${name}(?:,|\\s*$)`).exec(names);
     if (verb !== "export" || !item) continue;
-    return declarationOf(packages, resolve(packages, path, specifier), item[1] ?? name);
+    return declarationOf(packages, resolve(path, specifier), item[1] ?? name);
   }
   const [, whole] = WHOLE.exec(text) ?? [];
-  if (whole !== undefined) return declarationOf(packages, resolve(packages, path, whole), name);
+  if (whole !== undefined) return declarationOf(packages, resolve(path, whole), name);
   return [path, name];
 }
 
 /**
- * @param {string} packages
  * @param {string} from
  * @param {string} specifier
  */
-function resolve(packages, from, specifier) {
+function resolve(from, specifier) {
   if (specifier.startsWith(".")) return join(dirname(from), specifier.replace(/\.ts$/, ".d.ts"));
   const [, name, subpath = ""] = /^@sagong\/([^/]+)(\/.+)?$/.exec(specifier) ?? [];
-  if (name !== undefined) return exportOf(packages, name, `.${subpath}`);
+  if (name !== undefined) return exportOf(name, `.${subpath}`);
   throw new Error(`Cannot ship the types of ${from}: a user has no "${specifier}" for them`);
 }
 
 /**
- * @param {string} packages
  * @param {string} name
  * @param {string} subpath
  */
-function exportOf(packages, name, subpath) {
-  const { exports } = JSON.parse(readFileSync(join(packages, name, "package.json"), "utf8"));
-  const { types } = exports[subpath] ?? exports["./gen/*"];
-  return join(name, types.replace("*", subpath.slice("./gen/".length)));
+function exportOf(name, subpath) {
+  const { exports } = JSON.parse(readFileSync(`${root}packages/${name}/package.json`, "utf8"));
+  const source = exports[subpath] ?? exports["./gen/*"];
+  return join(name, source.replace("*", subpath.slice("./gen/".length)).replace(/\.ts$/, ".d.ts"));
 }
 
 /**
- * Path in the package: `kv/dist/client/index.d.ts` becomes `kv/client/index.d.ts`.
+ * Path in the package: `kv/src/client/index.d.ts` becomes `kv/client/index.d.ts`.
  * @param {string} path
  */
 function packagePathOf(path) {
-  return path.replace("/dist/", "/");
+  return path.replace("/src/", "/");
 }
 
 /**
