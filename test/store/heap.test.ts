@@ -166,7 +166,8 @@ async function deleteAll(client: EtcdClient): Promise<void> {
   );
 }
 
-/** A small heap collects garbage so often that a deletion can outlast the store's request timeout. */
+/** On a busy machine, a deletion of 10 MB of keys can outlast the store's request timeout. */
 function deleteRange(client: EtcdClient, range: typeof ALL_KEYS) {
-  return retryUntil("the keys are deleted", LIMIT_MS, () => client.deleteRange(range));
+  const options = { timeoutMs: LIMIT_MS };
+  return retryUntil("the keys are deleted", LIMIT_MS, () => client.deleteRange(range, options));
 }

@@ -80,16 +80,16 @@ function lookUpDeletion(
 }
 
 function lookUpKeys({ index, log, limits }: MvccStore, keys: Keys, needsValues: boolean): void {
+  if (!needsValues) return index.lookUpStart(rangeOf(keys), AFTER_ALL);
   let count = 0;
   index.forEach(rangeOf(keys), AFTER_ALL, (_key, entry) => {
-    if (needsValues && entry && entry.version > 0) log.want(entry);
+    if (entry && entry.version > 0) log.want(entry);
     return ++count > limits.sliceKeys;
   });
 }
 
-function lookUpLease({ leases, limits }: MvccStore, id: bigint): void {
-  let count = 0;
-  leases.index.forEach(rangeOfLease(id), AFTER_ALL, () => ++count > limits.sliceKeys);
+function lookUpLease({ leases }: MvccStore, id: bigint): void {
+  leases.index.lookUpStart(rangeOfLease(id), AFTER_ALL);
 }
 
 function rangeOf({ key, rangeEnd }: Keys): KeyRange {

@@ -44,7 +44,7 @@ export function* scanKeys(
     if (!reads.tryRead(() => collect(Math.min(STEP_KEYS_MAX, store.limits.sliceKeys)))) {
       hasMore = lastKey !== undefined;
       if (!hasMore) {
-        yield reads.readAhead(() => store.index.forEach(rest, upTo, () => true)) ?? 0;
+        yield reads.readAhead(() => store.index.lookUpStart(rest, upTo)) ?? 0;
         collect(1);
       }
     }

@@ -1,5 +1,8 @@
 import { writeBinaryString } from "../binary-string.ts";
 
+/** A loop copies this many bytes faster than a call of `set`. */
+const LOOP_BYTES_MAX = 64;
+
 /** The current key of a sorted series, as bytes. A step to the next key copies only the part that differs. */
 export class KeyBytes {
   bytes: Uint8Array = new Uint8Array(128);
@@ -16,7 +19,8 @@ export class KeyBytes {
     let common = shared;
     let at = start;
     for (; at < end && common < before && bytes[common] === source[at]; at++) common++;
-    for (let i = common; at < end; i++) bytes[i] = source[at++] as number; // The index is in range.
+    if (end - at > LOOP_BYTES_MAX) bytes.set(source.subarray(at, end), common);
+    else for (let i = common; at < end; i++) bytes[i] = source[at++] as number; // The index is in range.
     return common;
   }
 

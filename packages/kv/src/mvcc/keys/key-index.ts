@@ -163,6 +163,17 @@ export class KeyIndex {
     }
   }
 
+  /**
+   * The dry run of a walk over a whole range, for its first key. If that has to wait, the next leaves of
+   * all runs are fetched with it. Each wait costs a new search in all runs.
+   */
+  lookUpStart(range: KeyRange, upTo: Revision): void {
+    const { runs, pages } = this.runSet;
+    pages.reads.continueAfter(() => this.forEach(range, upTo, () => true));
+    if (isSingleKey(range) || !pages.reads.shouldLookFurther) return;
+    for (const run of runs) pages.reads.continueAfter(() => run.wantLeaves(range));
+  }
+
   /** From the oldest. */
   #sources(): readonly EntrySource[] {
     return [...this.runSet.runs, this.#recent];

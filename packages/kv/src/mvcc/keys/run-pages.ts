@@ -5,7 +5,7 @@
 import { crc32c } from "@sagong/base";
 import type { IndexFiles } from "../backend.ts";
 import { DamagedDatabaseError } from "../damaged-database-error.ts";
-import { DiskReads } from "../disk-reads.ts";
+import { DiskReads, type Piece } from "../disk-reads.ts";
 import { type CachedItem, PageCache } from "../page-cache.ts";
 import { Branch, type PagePointer } from "./branch.ts";
 
@@ -56,7 +56,7 @@ export class RunPages {
   branch(file: number, pointer: PagePointer): Branch {
     pointer.isUsed = pointer.branch !== undefined;
     if (pointer.branch) return pointer.branch;
-    const branch = new Branch(this.#take(file, pointer));
+    const branch = new Branch(this.reads.take(this.#pieceOf(file, pointer)));
     pointer.branch = branch;
     this.#branches.set(pointer, new CachedPage(file, pointer));
     return branch;
@@ -65,11 +65,15 @@ export class RunPages {
   leaf(file: number, pointer: PagePointer): Uint8Array {
     pointer.isUsed = pointer.leaf !== undefined;
     if (pointer.leaf) return pointer.leaf;
-    const leaf = this.#take(file, pointer);
+    const leaf = this.reads.take(this.#pieceOf(file, pointer));
     pointer.leaf = leaf;
     this.#leaves.resize(this.#cacheBytes - this.#branches.bytes);
     this.#leaves.set(pointer, new CachedPage(file, pointer));
     return leaf;
+  }
+
+  wantLeaf(file: number, pointer: PagePointer): void {
+    if (!pointer.leaf) this.reads.want(this.#pieceOf(file, pointer));
   }
 
   /** Reads a page from its file. Throws `DamagedDatabaseError`. */
@@ -77,13 +81,13 @@ export class RunPages {
     return checkPage(file, pointer, this.#files.read(file, pointer));
   }
 
-  #take(file: number, pointer: PagePointer): Uint8Array {
-    return this.reads.take({
+  #pieceOf(file: number, pointer: PagePointer): Piece<Uint8Array> {
+    return {
       id: `index ${file} ${pointer.offset} ${pointer.checksum | 0}`,
       bytes: pointer.length,
       read: () => this.read(file, pointer),
       fetch: async () => checkPage(file, pointer, await this.#files.fetch(file, pointer)),
-    });
+    };
   }
 
   forget(files: readonly number[]): void {

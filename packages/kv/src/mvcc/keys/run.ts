@@ -1,6 +1,7 @@
 /** Reads a run: the sorted entries of one period, in an immutable file (run-writer.ts). */
 import { assertDefined } from "@sagong/base";
 import type { IndexRun } from "../../gen/store.ts";
+import type { KeyRange } from "../key-range.ts";
 import { BEFORE_ALL, type Revision } from "../revision.ts";
 import { type Branch, type PagePointer, toPagePointer } from "./branch.ts";
 import type { EntryCursor, EntrySource, IndexEntry, KeyTotals } from "./index-entry.ts";
@@ -39,14 +40,28 @@ export class Run implements EntrySource {
   }
 
   find(key: string, upTo: Revision, hash: number): IndexEntry | undefined {
-    let branch = this.root;
-    while (branch.height > 1) {
-      branch = this.pages.branch(this.file, branch.childAt(branch.indexFor(key, upTo)));
-    }
+    const branch = this.#lowestBranchFor(key, upTo);
     if (!mayContain(branch.filter, hash)) return undefined;
     const index = branch.indexFor(key, upTo);
     SHARED_READER.open(this.pages.leaf(this.file, branch.childAt(index)));
     return SHARED_READER.seekAfter(key, upTo, branch.sharedBytesAt(index));
+  }
+
+  /** In a dry run, asks for the first leaves of a range: those below one branch. */
+  wantLeaves({ start, end }: KeyRange): void {
+    const branch = this.#lowestBranchFor(start, BEFORE_ALL);
+    for (const leaf of branch.children.slice(branch.indexFor(start, BEFORE_ALL))) {
+      if (end !== undefined && leaf.key >= end) return;
+      this.pages.wantLeaf(this.file, leaf);
+    }
+  }
+
+  #lowestBranchFor(key: string, upTo: Revision): Branch {
+    let branch = this.root;
+    while (branch.height > 1) {
+      branch = this.pages.branch(this.file, branch.childAt(branch.indexFor(key, upTo)));
+    }
+    return branch;
   }
 
   openCursor(): EntryCursor {
