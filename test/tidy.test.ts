@@ -237,7 +237,7 @@ describe("tidy", () => {
       /mountinfo["`]|\/proc\/(?:self\/)?mounts/.test(read(path)),
     );
     expect(readers).toEqual(["packages/base/src/real/mount-table.ts"]);
-    const nearMounts = /^packages\/(?:node|orchestrator|apps\/src\/(?:dev|doctor))\//;
+    const nearMounts = /^packages\/(?:node|addons|orchestrator|apps\/src\/(?:dev|doctor))\//;
     const recursive = /\brm(?:Sync)?\([^;]*recursive|\brm -r|"rm", \[?"-r/;
     expect(sources.filter((path) => nearMounts.test(path) && recursive.test(read(path)))).toEqual([
       "packages/node/src/agent/runtime/oci/volumes/fill-volume.ts", // Calls checkNoMounts().
@@ -317,7 +317,7 @@ describe("tidy", () => {
         const other = /^@sagong\/([^/]+)/.exec(specifier)?.[1];
         // base/src/real is a separate project, so that the rest of base cannot use the platform.
         if (path.startsWith("packages/base/src/real/")) continue;
-        if (other === LIBRARY_IMPORTS[path]) continue;
+        if (LIBRARY_IMPORTS[path]?.includes(other ?? "")) continue;
         if (other !== undefined && !PACKAGE_IMPORTS[own]?.includes(other)) {
           faults.push(`${path} → ${specifier}: ${own} may not import ${other}`);
         }

@@ -7,6 +7,7 @@ import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
 import { connect } from "node:net";
+import { NODE_ADD_ONS } from "@sagong/addons/node";
 import { SERVICE_ACCOUNTS, SERVICES } from "@sagong/api";
 import { ObjectService } from "@sagong/api/gen/grpc/object";
 import { OWN_PATHS } from "@sagong/apiserver";
@@ -304,7 +305,12 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/reference/operate/acces
   });
 
   it("describes access to the node agent correctly, and lists all its routes", async () => {
-    expect(findUnlistedRoutes("The node agent", AGENT_ROUTES)).toEqual([]);
+    expect(
+      findUnlistedRoutes("The node agent", [
+        ...AGENT_ROUTES,
+        ...Object.keys(NODE_ADD_ONS.services ?? {}),
+      ]),
+    ).toEqual([]);
     const agent = at("https", 10_250);
     expect(
       await findWrongCells("The node agent", (name, as) => tryHttp(requestOf(name, agent), as)),

@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { connect } from "node:tls";
+import { controllerAddOns } from "@sagong/addons/controllers";
 import {
   CONFIG_MAPS,
   EVENTS,
@@ -57,7 +58,7 @@ async function openSite({ isEnabled = true } = {}) {
   });
   const start = (daysAhead = 0) =>
     startControllerManager(
-      { identity: "test", ordersCertificates: true },
+      { identity: "test", addOns: controllerAddOns({ hasIngress: true }) },
       { client, clock: clockAhead(daysAhead), random: seededRandom(seed++), logger: silentLogger },
     );
   let manager = start();

@@ -1,15 +1,15 @@
 const STORE = ["base", "rpc", "raft", "kv"];
 const API = ["base", "rpc", "api", "client"];
 const COMPONENTS = [...API, "apiserver", "scheduler", "network", "controllers", "node"];
-const TOOLS = ["insight", "console", "operator", "compose"];
+const TOOLS = ["addons", "insight", "console", "operator", "compose"];
 
 /** The files of the library `sagong` that offer tools. No other file of layers 1 and 2 imports one. */
-export const LIBRARY_IMPORTS: Readonly<Record<string, string>> = {
-  "packages/orchestrator/src/cluster.ts": "operator",
-  "packages/orchestrator/src/cluster-location.ts": "operator",
-  "packages/orchestrator/src/installed-controllers.ts": "operator",
-  "packages/orchestrator/src/open-console.ts": "console",
-  "packages/orchestrator/src/testing/index.ts": "operator",
+export const LIBRARY_IMPORTS: Readonly<Record<string, readonly string[]>> = {
+  "packages/orchestrator/src/cluster.ts": ["addons", "operator"],
+  "packages/orchestrator/src/cluster-location.ts": ["operator"],
+  "packages/orchestrator/src/installed-controllers.ts": ["operator"],
+  "packages/orchestrator/src/open-console.ts": ["console"],
+  "packages/orchestrator/src/testing/index.ts": ["operator"],
 };
 
 /**
@@ -32,7 +32,8 @@ export const PACKAGE_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   node: [...API, "scheduler", "network"],
   orchestrator: [...COMPONENTS, "kv"],
   // 3. Tools
-  insight: COMPONENTS,
+  addons: COMPONENTS,
+  insight: [...COMPONENTS, "addons"],
   console: [...API, "kv", "apiserver", "scheduler", "insight"],
   operator: [...API, "insight"],
   compose: ["base", "api", "client"],
@@ -40,6 +41,6 @@ export const PACKAGE_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   mcp: ["base", "api", "client", "insight"],
   cli: [...STORE, ...COMPONENTS, "orchestrator", ...TOOLS, "apps", "mcp"],
   // For tests
-  fixtures: [...COMPONENTS, "insight"],
-  robustness: [...STORE, ...COMPONENTS],
+  fixtures: [...COMPONENTS, "addons", "insight"],
+  robustness: [...STORE, ...COMPONENTS, "addons"],
 };

@@ -7,6 +7,8 @@
 import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { controllerAddOns } from "@sagong/addons/controllers";
+import { NODE_ADD_ONS } from "@sagong/addons/node";
 import { NAMESPACES, SERVICE_ACCOUNTS } from "@sagong/api";
 import { startApiServer } from "@sagong/apiserver";
 import { seededRandom, silentLogger } from "@sagong/base";
@@ -116,7 +118,7 @@ export async function openObjectsCluster(): Promise<ObjectsCluster> {
   const client = api.inProcessClient();
   const dependencies = { ...around, client };
   const loops = [
-    startControllerManager({ identity: "test" }, dependencies),
+    startControllerManager({ identity: "test", addOns: controllerAddOns() }, dependencies),
     startScheduler({ identity: "test" }, dependencies),
   ];
   const podCidr = "127.193.0.0/16";
@@ -134,7 +136,7 @@ export async function openObjectsCluster(): Promise<ObjectsCluster> {
       shutdownGraceMs: 2_000,
       hostEnv: { PATH: "/usr/local/bin:/usr/bin:/bin" },
     },
-    { ...dependencies, runtime },
+    { addOns: NODE_ADD_ONS, ...dependencies, runtime },
   );
   return {
     dir,

@@ -8,6 +8,7 @@ import { once } from "node:events";
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { join } from "node:path";
+import { NODE_ADD_ONS } from "@sagong/addons/node";
 import { NAMESPACES, NODES, PODS } from "@sagong/api";
 import { isReady } from "@sagong/api/types";
 import { hasImage, sendImages } from "@sagong/apps/deploy";
@@ -53,7 +54,7 @@ describe.skipIf(missing !== undefined)(title, { timeout: 60_000 }, () => {
     const options = { nodeName, dataDir, address: HOST, port: 0, tls, podCidr, hostEnv: {} };
     const agent = await startNodeAgent(
       { ...options, agentVersion: "0.0.0", shutdownGraceMs: 2_000 },
-      { ...around, client: cluster.client, runtime },
+      { addOns: NODE_ADD_ONS, ...around, client: cluster.client, runtime },
     );
     agents.set(nodeName, agent);
     // The agent creates its node first, and reports the status afterwards.

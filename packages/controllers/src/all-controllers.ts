@@ -6,11 +6,6 @@ import type { KeyObject } from "node:crypto";
 import {
   CLUSTER_TRUST_BUNDLES,
   DEVICE_TAINT_RULES,
-  GATEWAY_CLASSES,
-  GATEWAYS,
-  HTTP_ROUTES,
-  INGRESS_CLASSES,
-  INGRESSES,
   isServed,
   POD_CERTIFICATE_REQUESTS,
   type Resource,
@@ -25,7 +20,7 @@ import { POD_IDENTITY_SIGNER } from "@sagong/api/extensions";
 import type { NodeClient } from "@sagong/client/agent";
 import type { Controller, ControllerContext, EventRecorder } from "@sagong/client/controller";
 import { deriveAuthority } from "@sagong/client/pki";
-import { AcmeStarter } from "./acme/starter.ts";
+import type { ControllerAddOns } from "./add-ons.ts";
 import { AttachDetachController } from "./attach-detach/reconciler.ts";
 import { BootstrapSigner } from "./bootstrap-signer/reconciler.ts";
 import { BootstrapTokenCleaner } from "./bootstrap-token-cleaner/reconciler.ts";
@@ -36,7 +31,6 @@ import {
   type CertificateSigningOptions,
 } from "./certificate-signing/reconciler.ts";
 import { ClusterRoleAggregationController } from "./cluster-role-aggregation/reconciler.ts";
-import { ConfigRestartController } from "./config-restart/reconciler.ts";
 import { CronJobController } from "./cron-job/reconciler.ts";
 import { CsiAttacher } from "./csi-attacher/reconciler.ts";
 import { AgentDrivers } from "./csi-drivers/agent-drivers.ts";
@@ -70,7 +64,6 @@ import { ResourceQuotaController } from "./resource-quota/reconciler.ts";
 import { RootCaPublisher } from "./root-ca-publisher/reconciler.ts";
 import { ServiceAccountController } from "./service-account/reconciler.ts";
 import { ServiceCidrController } from "./service-cidr/reconciler.ts";
-import { StartOrderController } from "./start-order/reconciler.ts";
 import { StatefulSetController } from "./stateful-set/reconciler.ts";
 import { StorageVersionMigrator } from "./storage-version-migration/reconciler.ts";
 import type { TokenSecretDependencies } from "./token-secret/plan.ts";
@@ -106,11 +99,7 @@ export interface ControllerSettings {
    * get no tokens.
    */
   readonly openTokenKey?: (() => KeyObject) | undefined;
-  /**
-   * Whether certificates are ordered by ACME. Default: no, because copies and simulations of a
-   * cluster must not contact an authority.
-   */
-  readonly ordersCertificates?: boolean | undefined;
+  readonly addOns?: ControllerAddOns | undefined;
 }
 
 export interface ControllerDependencies {
@@ -121,7 +110,7 @@ export interface ControllerDependencies {
 
 /** Controllers that start at once. */
 export function immediateControllers(
-  { nodeLifecycle, nodeRanges, loadBalancerPool, rootCa }: ControllerSettings,
+  { nodeLifecycle, nodeRanges, loadBalancerPool, rootCa, addOns }: ControllerSettings,
   { context, recorder }: ControllerDependencies,
 ): readonly Controller[] {
   return [
@@ -131,10 +120,9 @@ export function immediateControllers(
     new JobController(context, recorder("job-controller")),
     new CronJobController(context, recorder("cronjob-controller")),
     new TtlAfterFinishedController(context),
-    new StartOrderController(context),
-    new ConfigRestartController(context),
+    ...(addOns?.immediate?.(context) ?? []),
     new DaemonSetController(context, recorder("daemon-set-controller", "daemonset-controller")),
-    new StatefulSetController(context, recorder("statefulset-controller")),
+    new StatefulSetController(context, recorder("statefulset-controller"), addOns),
     new DisruptionController(context, recorder("disruption-controller", "controllermanager")),
     new StaleTargetController(context),
     new HorizontalPodAutoscalerController(context, recorder("horizontal-pod-autoscaler")),
@@ -149,6 +137,7 @@ export function immediateControllers(
     new EndpointSliceController(
       context,
       recorder("endpointslice-controller", "endpoint-slice-controller"),
+      addOns,
     ),
     new EndpointSliceMirroringController(
       context,
@@ -221,9 +210,7 @@ export function deferredControllers(
     ...(serves(CLUSTER_TRUST_BUNDLES, POD_CERTIFICATE_REQUESTS)
       ? podCertificateControllers(settings, context)
       : []),
-    ...(settings.ordersCertificates && serves(INGRESSES, INGRESS_CLASSES)
-      ? [new AcmeStarter(context, { hasGateways: serves(GATEWAY_CLASSES, GATEWAYS, HTTP_ROUTES) })]
-      : []),
+    ...(settings.addOns?.deferred?.(context, serves) ?? []),
   ];
 }
 

@@ -1,4 +1,5 @@
 /** The controller manager and its control loops. */
+export type { ControllerAddOns } from "./add-ons.ts";
 export { deferredControllers, immediateControllers } from "./all-controllers.ts";
 export { AttachDetachController } from "./attach-detach/reconciler.ts";
 export { CERTIFICATE_LIFETIME_MS } from "./certificate-signing/reconciler.ts";

@@ -4,6 +4,7 @@
  * any outside client.
  */
 import { tmpdir } from "node:os";
+import * as addOns from "@sagong/addons";
 import type { KubeObject } from "@sagong/api";
 import { backgroundClock, realClock } from "@sagong/base/real";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
@@ -124,6 +125,7 @@ export async function openCluster(settings: ClusterSettings, env: Environment): 
       companion: firewall && (() => firewall.startClusterFirewall(layout, { clock, progress })),
       signal: new AbortController().signal,
       program: ["", ""],
+      loadAddOns: async () => addOns,
       env,
     });
     const cluster = new OpenCluster(location, running, {

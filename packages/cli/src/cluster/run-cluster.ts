@@ -82,6 +82,7 @@ export async function runCluster(
         program: io.program,
         env: io.env,
         apiServer,
+        loadAddOns: () => import("@sagong/addons"),
         companion,
         obstacle: (part) => disk.obstacle(part),
       }),

@@ -1,5 +1,6 @@
 /** `sagong controller-manager`: the control loops, on any Kubernetes API server. */
 import { createPrivateKey, X509Certificate } from "node:crypto";
+import { controllerAddOns } from "@sagong/addons/controllers";
 import type { Command } from "@sagong/base/terminal";
 import type { ConnectedClient } from "@sagong/client";
 import type { KeyPair } from "@sagong/client/pki";
@@ -62,7 +63,7 @@ export const controllerManagerCommand: Command = (args, io) =>
           {
             ...optionsOf(flags, caOfServer),
             openNodeClient,
-            ordersCertificates: true,
+            addOns: controllerAddOns({ hasIngress: true }),
           },
           dependencies,
         );

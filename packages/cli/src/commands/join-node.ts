@@ -5,6 +5,7 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
+import { NODE_ADD_ONS } from "@sagong/addons/node";
 import { watchPodCheck } from "@sagong/apps/doctor";
 import { SAGONG_BUILD } from "@sagong/base";
 import { exitOnRestart, type Io, withActivity } from "@sagong/base/terminal";
@@ -246,7 +247,7 @@ async function startAgent(
       historyMs: flags.history,
       readDockerConfig: () => readDockerConfig(io.env),
     },
-    { ...around, client, runtime },
+    { ...around, client, runtime, addOns: NODE_ADD_ONS },
   ).catch(async (error: unknown) => {
     await runtime.close();
     throw error;

@@ -1,6 +1,7 @@
 /** `sagong node`: the node agent. It uses the same certificate as a server and as a client. */
 import { hostname } from "node:os";
 import { join } from "node:path";
+import { NODE_ADD_ONS } from "@sagong/addons/node";
 import { type LogLevel, MetricsRegistry, SAGONG_BUILD } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { connectWithKubeconfig } from "@sagong/client";
@@ -285,7 +286,7 @@ async function start(
       historyMs: flags.history,
       readDockerConfig: () => readDockerConfig(io.env),
     },
-    { ...surroundings, client, runtime, metrics },
+    { ...surroundings, client, runtime, metrics, addOns: NODE_ADD_ONS },
   ).catch(async (error: unknown) => {
     // If a port is in use, the started parts must be closed. Otherwise the process would not end on a signal.
     await runtime.close();

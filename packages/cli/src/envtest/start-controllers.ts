@@ -1,5 +1,6 @@
 /** Starts the components of `sagong envtest --controllers` in the API server's process. */
 import { createPrivateKey } from "node:crypto";
+import { controllerAddOns } from "@sagong/addons/controllers";
 import { controllerUser } from "@sagong/api/access";
 import type { RunningApiServer, StartApiServerOptions } from "@sagong/apiserver";
 import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller";
@@ -46,6 +47,6 @@ export async function startControllers(
   return [
     nodes,
     startScheduler({ identity: "envtest" }, { ...surroundings, client }),
-    startControllerManager(settings, asManager),
+    startControllerManager({ ...settings, addOns: controllerAddOns() }, asManager),
   ];
 }

@@ -1,3 +1,4 @@
+import { controllerAddOns } from "@sagong/addons/controllers";
 import type { Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { Container, Node, Pod, Service } from "@sagong/api/gen/core-v1";
@@ -318,6 +319,11 @@ describe("planEndpoints()", () => {
 it("a pod that loads a dump is not ready, even if its service publishes all addresses", () => {
   const conditions = [{ type: "Ready", status: "False", reason: "LoadingDump" }];
   const loading = { ...pod("db"), status: { podIP: "10.0.0.1", conditions } };
-  const [slice] = slicesOf(service({ publishNotReadyAddresses: true }), [loading]);
+  const [slice] =
+    planEndpointSlices(service({ publishNotReadyAddresses: true }), {
+      ...controllerAddOns(),
+      pods: [asStored(loading)],
+      nodeOf: () => undefined,
+    }) ?? [];
   expect(slice?.endpoints).toMatchObject([{ conditions: { ready: false, serving: false } }]);
 });

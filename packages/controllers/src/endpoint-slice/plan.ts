@@ -1,7 +1,6 @@
 /** Builds the EndpointSlices of a service from its pods and their nodes. Pure. */
 import type { Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
-import { isLoadingDump } from "@sagong/api/extensions";
 import type { Node, Pod, Service } from "@sagong/api/gen/core-v1";
 import type { Endpoint, EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds";
@@ -9,6 +8,7 @@ import { type IpFamily, ipFamilyOf, sliceSuffix } from "@sagong/api/meta";
 import { isReady, portsOf, withTriggerTime } from "@sagong/api/types";
 import { hashText } from "@sagong/base";
 import { controllerRef } from "@sagong/client/controller";
+import type { ControllerAddOns } from "../add-ons.ts";
 import { familiesOf } from "./families.ts";
 import { hintsOf } from "./hints.ts";
 import { HEADLESS_LABEL } from "./legacy-endpoints.ts";
@@ -22,6 +22,7 @@ export interface EndpointSources {
   readonly nodeOf: (name: string) => Node | undefined;
   /** Existing slices. Pods stay in their slice. */
   readonly present?: readonly EndpointSlice[];
+  readonly isWithheld?: ControllerAddOns["isWithheld"];
 }
 
 /**
@@ -31,8 +32,9 @@ export interface EndpointSources {
  */
 export function planEndpointSlices(
   service: Stored<Service>,
-  { pods, nodeOf, present = [] }: EndpointSources,
+  sources: EndpointSources,
 ): EndpointSlice[] | undefined {
+  const { pods, nodeOf, present = [] } = sources;
   const selector = Object.entries(service.spec?.selector ?? {});
   if (
     selector.length === 0 ||
@@ -46,8 +48,8 @@ export function planEndpointSlices(
     .filter((pod) => service.spec?.publishNotReadyAddresses || isOnNode(pod, nodeOf));
   return familiesOf(service).flatMap((family) =>
     slicesOfFamily(service, family, {
+      ...sources,
       pods: chosen.filter((pod) => addressOf(pod, family) !== undefined),
-      nodeOf,
       present: present.filter(({ addressType }) => addressType === family),
     }),
   );
@@ -61,7 +63,7 @@ function addressOf({ status }: Pod, family: IpFamily): string | undefined {
 function slicesOfFamily(
   service: Stored<Service>,
   family: IpFamily,
-  { pods, nodeOf, present = [] }: EndpointSources,
+  { pods, nodeOf, present = [], isWithheld }: EndpointSources,
 ): readonly EndpointSlice[] {
   // Pods whose named ports have different numbers need separate slices.
   const byPorts = Map.groupBy(pods, (pod) => JSON.stringify(portsOf(service, pod)));
@@ -85,7 +87,7 @@ function slicesOfFamily(
       ports: place.ports,
       endpoints: place.pods.map((pod) => ({
         addresses: [addressOf(pod, family) ?? ""], // The pod was selected because it has an address of this family.
-        ...buildEndpoint(service, pod, nodeOf(pod.spec?.nodeName ?? "")),
+        ...buildEndpoint(service, pod, nodeOf(pod.spec?.nodeName ?? ""), isWithheld?.(pod)),
       })),
     });
     const old = present.find(({ metadata }) => metadata.name === name);
@@ -152,11 +154,11 @@ function buildEndpoint(
   service: Service,
   pod: Pod,
   node: Node | undefined,
+  isWithheld = false,
 ): Omit<Endpoint, "addresses"> {
   const terminating = pod.metadata.deletionTimestamp !== undefined;
   const serving = isReady(pod);
-  // A restore would overwrite the writes that a database confirms while its dump loads.
-  const isPublished = service.spec?.publishNotReadyAddresses === true && !isLoadingDump(pod);
+  const isPublished = service.spec?.publishNotReadyAddresses === true && !isWithheld;
   // A terminating pod is never "ready", unless the service publishes all addresses (KEP-1672).
   const ready = isPublished || (serving && !terminating);
   const { name, namespace, uid } = pod.metadata;

@@ -30,6 +30,7 @@ import {
   referenceTo,
   SliceControl,
 } from "@sagong/client/controller";
+import type { ControllerAddOns } from "../add-ons.ts";
 import { balanceZones, clientCpuOf, isBalancedByZone } from "./balance-zones.ts";
 import { isManaged, OVER_CAPACITY, planEndpoints } from "./legacy-endpoints.ts";
 import { MANAGED_BY, planEndpointSlices, zoneOf } from "./plan.ts";
@@ -63,10 +64,12 @@ export class EndpointSliceController extends QueueController {
 
   /** Keys of services whose hints depend on all nodes. */
   readonly #balanced = new Set<string>();
+  readonly #isWithheld;
 
-  constructor(shared: ControllerContext, events: EventRecorder) {
+  constructor(shared: ControllerContext, events: EventRecorder, addOns?: ControllerAddOns) {
     const context = shared.as("endpointslice-controller");
     super(context, "endpoint_slice", MANY_WORKERS);
+    this.#isWithheld = addOns?.isWithheld;
     this.#client = shared.as("endpoint-controller").client;
     this.#events = events;
     this.#services = context.informer(SERVICES);
@@ -132,7 +135,12 @@ export class EndpointSliceController extends QueueController {
     this.queue.throttle(key, pods.length, US_AN_ENDPOINT);
     const nodeOf = (name: string): Node | undefined => this.#nodes.get(name);
     const present = this.#control.of(keyOf(service));
-    const planned = planEndpointSlices(service, { pods, nodeOf, present });
+    const planned = planEndpointSlices(service, {
+      pods,
+      nodeOf,
+      present,
+      isWithheld: this.#isWithheld,
+    });
     if (!planned) return;
     const wanted = this.#balanced.has(key) ? this.#balance(service, planned) : planned;
     const { clock } = this.context;

@@ -1,3 +1,4 @@
+import { controllerAddOns } from "@sagong/addons/controllers";
 import {
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
   PERSISTENT_VOLUMES as VOLUMES,
@@ -14,7 +15,10 @@ import { PersistentVolumeController } from "./reconciler.ts";
 let cluster: ControllerCluster;
 beforeEach(async () => {
   cluster = await openControllerCluster({
-    controllers: (context, events) => [new PersistentVolumeController(context, events)],
+    controllers: (context, events) => [
+      new PersistentVolumeController(context, events),
+      ...(controllerAddOns().immediate?.(context) ?? []),
+    ],
   });
 });
 afterEach(() => cluster.close());

@@ -14,7 +14,6 @@ import {
   STORAGE_CLASSES,
   type Stored,
 } from "@sagong/api";
-import { BACKUP } from "@sagong/api/extensions";
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import { defaultClassOf } from "@sagong/api/kinds";
 import {
@@ -44,7 +43,6 @@ import {
   planVolume,
   withUnusedCondition,
 } from "./plan.ts";
-import { planBackupAnnotations } from "./plan-backups.ts";
 import { EXPANDED, planExpansion } from "./plan-expansion.ts";
 
 const UNBOUND: IndexDefinition<PersistentVolumeClaim> = {
@@ -94,8 +92,7 @@ export class PersistentVolumeController implements Controller {
     });
     this.#classes.onChange(() => this.#enqueueUnboundClaims());
     this.#pods.onChange((now, before) => {
-      const isSame = now?.metadata.annotations?.[BACKUP] === before?.metadata.annotations?.[BACKUP];
-      if (now && now.metadata.uid === before?.metadata.uid && !hasEnded(now) && isSame) return;
+      if (now && now.metadata.uid === before?.metadata.uid && !hasEnded(now)) return;
       for (const key of [...claimKeys(before), ...claimKeys(now)]) this.#claimQueue.add(key);
     });
   }
@@ -172,11 +169,6 @@ export class PersistentVolumeController implements Controller {
     const patch = bindingPatch(claim, volume.metadata.name);
     const bound = patch ? await client.patch(CLAIMS, keyOf(claim), patch, MERGE) : claim;
     const pods = this.#pods.index(BY_CLAIM).get(keyText(keyOf(claim)));
-    const annotations = planBackupAnnotations(bound, volume, pods);
-    if (annotations) {
-      await patchIfUnchanged(client, CLAIMS, bound, { metadata: { annotations } });
-      return; // The new version triggers the next run.
-    }
     const isNamed = pods.some((pod) => !hasEnded(pod));
     const wanted = withUnusedCondition(
       boundStatus(bound, volume),

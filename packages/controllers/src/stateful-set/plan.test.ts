@@ -1,3 +1,4 @@
+import { controllerAddOns } from "@sagong/addons/controllers";
 import type { Stored } from "@sagong/api";
 import type { ControllerRevision, StatefulSetSpec } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -42,7 +43,14 @@ function plan(pods: readonly string[], spec: Partial<StatefulSetSpec> = {}): Sta
     },
   };
   const [current, update] = [revision("old"), revision("new")];
-  return planStatefulSet({ set, pods: pods.map(pod), current, update, nowMs: NOW });
+  return planStatefulSet({
+    ...controllerAddOns(),
+    set,
+    pods: pods.map(pod),
+    current,
+    update,
+    nowMs: NOW,
+  });
 }
 
 /** Formats a plan: `+0 new` for a new pod, `-0` for a deleted one. */

@@ -12,7 +12,6 @@
  * update does not wait for it.
  */
 import type { Stored } from "@sagong/api";
-import { restartPolicyOf } from "@sagong/api/extensions";
 import type { ControllerRevision, StatefulSet, StatefulSetStatus } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { resolvePercent } from "@sagong/api/meta";
@@ -24,12 +23,14 @@ import {
   nextAvailableAtMs,
 } from "@sagong/api/types";
 import { isBeingDeleted } from "@sagong/client/controller";
+import type { ControllerAddOns } from "../add-ons.ts";
 import { firstOrdinalOf, ordinalOf, revisionOf } from "./identity.ts";
 
 export interface StatefulSetObservation {
   readonly set: StatefulSet;
   /** All pods that the set owns, in any state. */
   readonly pods: readonly Stored<Pod>[];
+  readonly updatesUnready?: ControllerAddOns["updatesUnready"];
   /** Revision of the pods that the update has not reached yet. */
   readonly current: Stored<ControllerRevision>;
   /** Revision of the current template. */
@@ -116,7 +117,7 @@ function planOrderedReady(members: Replicas): StatefulSetChange {
     const member = byOrdinal.get(ordinal);
     if (!member) return { create: [podForOrdinal(members, ordinal)], remove: [] };
     if (hasEnded(member.pod)) return { create: [], remove: nonTerminatingPods([member]) };
-    if (!member.isWell && restartPolicyOf(member.pod))
+    if (!member.isWell && members.observation.updatesUnready?.(member.pod))
       return {
         create: [],
         remove: selectPodsToUpdate(members).filter((pod) => pod === member.pod),

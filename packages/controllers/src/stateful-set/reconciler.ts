@@ -14,6 +14,7 @@ import {
   RevisionHistory,
   writeStatus,
 } from "@sagong/client/controller";
+import type { ControllerAddOns } from "../add-ons.ts";
 import { ClaimControl } from "./claim-control.ts";
 import { ordinalOf, podOf, revisionOf } from "./identity.ts";
 import { type NumberedPod, planStatefulSet, type StatefulSetChange } from "./plan.ts";
@@ -29,10 +30,12 @@ export class StatefulSetController extends QueueController {
   readonly #claims: ClaimControl;
   readonly #history: RevisionHistory<StatefulSet>;
   readonly #successors = new ReplacementDelay();
+  readonly #updatesUnready;
 
-  constructor(shared: ControllerContext, events: EventRecorder) {
+  constructor(shared: ControllerContext, events: EventRecorder, addOns?: ControllerAddOns) {
     const context = shared.as("statefulset-controller");
     super(context, "statefulset");
+    this.#updatesUnready = addOns?.updatesUnready;
     this.#sets = context.informer(STATEFUL_SETS);
     this.#pods = new PodControl(context, events, {
       resource: STATEFUL_SETS,
@@ -64,7 +67,14 @@ export class StatefulSetController extends QueueController {
     const pods = await this.#pods.claim(set);
     this.queue.throttle(key, pods.length);
     const nowMs = this.context.clock.wallMs();
-    const plan = planStatefulSet({ set, pods, current, update, nowMs });
+    const plan = planStatefulSet({
+      set,
+      pods,
+      current,
+      update,
+      nowMs,
+      updatesUnready: this.#updatesUnready,
+    });
     const waitMs = this.#pods.waitMs(set);
     const wanted = waitMs === 0 ? plan.status : keepObservedGeneration(plan.status, set.status);
     await writeStatus(this.context.client, STATEFUL_SETS, { object: set, wanted });

@@ -1,4 +1,5 @@
 /** Everything that runs in a cluster runs in a fork, or is left out with a reason. */
+import { controllerAddOns } from "@sagong/addons/controllers";
 import { type Resource, SERVICE_ACCOUNTS } from "@sagong/api";
 import { pluginNames } from "@sagong/apiserver";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
@@ -29,7 +30,7 @@ const ALL_SETTINGS: Required<Parameters<typeof immediateControllers>[0]> = {
   signing: { authority: unused },
   openNodeClient: unused,
   openTokenKey: unused,
-  ordersCertificates: true,
+  addOns: controllerAddOns({ hasIngress: true }),
 };
 
 /** Resources that the components of a fork watch, although the copy lacks their objects. */

@@ -2,6 +2,7 @@
  * The controllers of a fork. They come from the controller manager's own list, so a new controller
  * runs in forks unless it is named here.
  */
+import { controllerAddOns } from "@sagong/addons/controllers";
 import { CONFIG_MAPS, NODES, PERSISTENT_VOLUMES, type Resource, SECRETS } from "@sagong/api";
 import type { ControllerAccount } from "@sagong/api/access";
 import type { Clock } from "@sagong/base";
@@ -36,7 +37,7 @@ export const LEFT_OUT_CONTROLLERS: Readonly<Record<string, string>> = {
   "volume-snapshot-controller": "no snapshot gets ready without a storage driver",
 };
 
-const ONLY_IN_SAGONG = ["config-restart", "start-order"];
+const ONLY_IN_SAGONG = ["config-restart", "saved-claims", "start-order"];
 
 /** Controllers that would take an unreadable object for a deleted one. */
 const NEEDED_RESOURCES: Readonly<Record<string, readonly Resource[]>> = {
@@ -86,6 +87,7 @@ export function createCopyControllers(
   { context, events }: { readonly context: ControllerContext; readonly events: EventRecorder },
 ): readonly Controller[] {
   const settings = {
+    addOns: controllerAddOns(),
     nodeLifecycle: NODE_LIFECYCLE,
     ...(rootCa !== undefined && { rootCa: () => rootCa }),
   };

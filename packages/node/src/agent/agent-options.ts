@@ -5,6 +5,7 @@ import type { FlagTexts } from "@sagong/client/controller";
 import type { KeyPair } from "@sagong/client/pki";
 import type { DockerConfig } from "../images/registry-client/credentials.ts";
 import type { RegistrySettings } from "../images/registry-client/registry-settings.ts";
+import type { NodeAddOns } from "./add-ons.ts";
 import type { KeptLogOptions } from "./logs/kept-logs.ts";
 import type { NodeNetworkOptions } from "./network/node-network.ts";
 import type { ImageVerification } from "./pod/images/verification-policy.ts";
@@ -85,6 +86,7 @@ export interface NodeAgentDependencies {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  readonly addOns?: NodeAddOns | undefined;
   /** Registry to which the agent adds its metrics. Default: a new one. */
   readonly metrics?: MetricsRegistry | undefined;
   /** Reads the available resources. By default, they are read from the machine. */

@@ -3,7 +3,7 @@
  * This file starts the parts of this folder and closes them again; open-parts.ts connects them.
  *
  *   Informer ▶ pods (all of the node) ▶ pod (a worker for each) ▶ runtime (containers)
- *                   ▲                       ├▶ storage, backups, devices, network
+ *                   ▲                       ├▶ storage, devices, network
  *   pressure ───────┘                       └▶ status manager ▶ API
  *
  *   node-status ▶ API         API ▶ server ▶ logs, streams, stats
@@ -100,6 +100,7 @@ class Agent implements NodeAgent {
     prepareDataDir(options.dataDir);
     this.#parts = openParts(options, {
       ...dependencies,
+      signal: this.#closing.signal,
       pods: () => this.#pods,
       readNodeClient: () => ({
         ...this.#tls,
@@ -109,7 +110,6 @@ class Agent implements NodeAgent {
       onNodeChange: () => this.#heartbeat?.wake(),
     });
     this.#parts.metrics.trackCertificateExpiry(options.tls.cert);
-    this.#parts.backups.removeLeftovers();
     this.#driverResources = new DriverResources({ ...dependencies, ...this.#parts });
     this.#podCheck = new PodCheck(options, {
       ...dependencies,
@@ -186,7 +186,6 @@ class Agent implements NodeAgent {
     const { shutdownGraceMs = 0, shutdownGraceCriticalMs: criticalMs, dataDir } = this.#options;
     const parts = this.#parts;
     this.#closing.abort(new Error("closed"));
-    parts.sentImages.close();
     parts.stats.stop();
     // After this call, pods start nothing new. Running operations end when the runtime closes
     // below.
@@ -202,7 +201,7 @@ class Agent implements NodeAgent {
       );
     const informers = [parts.assignedPods, parts.services, parts.nodes, parts.trustBundles];
     await waitFor("informers", Promise.all(informers.map((one) => one.close())));
-    await waitFor("backups", parts.backups.close());
+    for (const [route, service] of parts.addedServices) await waitFor(route, service.close?.());
     await waitFor("storage", parts.storage.close());
     await waitFor("images", parts.images.close());
     await waitFor("evictions", parts.evictions.close());
@@ -260,7 +259,8 @@ class Agent implements NodeAgent {
     if (signal.aborted || !pods) return;
     nodeEvents.reportStart(this.#dependencies.runtime.features);
     assignedPods.onChange((now, _before, latest) => pods.onPodChange(latest.metadata.uid, now));
-    assignedPods.onChange((_now, _before, latest) => this.#parts.backups.onPodChange(latest));
+    for (const service of this.#parts.addedServices.values())
+      assignedPods.onChange((_now, _before, latest) => service.onPodChange?.(latest));
     assignedPods.start();
     await Promise.race([assignedPods.synced(), closed]);
     if (signal.aborted) return;

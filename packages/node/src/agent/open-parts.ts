@@ -5,8 +5,8 @@ import type { MetricsRegistry } from "@sagong/base";
 import type { NodeClient } from "@sagong/client/agent";
 import { EventRecorder } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
+import type { AgentContext, NodeService, SentImageSource } from "./add-ons.ts";
 import type { NodeAgentDependencies, NodeAgentOptions } from "./agent-options.ts";
-import { VolumeBackups } from "./backups/volume-backups.ts";
 import { NodeDevices } from "./devices/node-devices.ts";
 import { KeptLogs } from "./logs/kept-logs.ts";
 import { NodeNetwork } from "./network/node-network.ts";
@@ -21,7 +21,6 @@ import { TokenManager } from "./pods/token-manager.ts";
 import { TrustBundles } from "./pods/trust-bundles.ts";
 import { EVICTION_DEFAULTS, EvictionManager } from "./pressure/eviction-manager.ts";
 import { readSignals } from "./pressure/node-pressure.ts";
-import { SentImages } from "./sent-images/sent-images.ts";
 import { AgentMetrics } from "./stats/agent-metrics.ts";
 import { NodeStats } from "./stats/node-stats.ts";
 import { NodeStorage } from "./storage/node-storage.ts";
@@ -38,9 +37,10 @@ export interface AgentParts {
   readonly trustBundles: TrustBundles;
   readonly imageAccess: ImageAccess;
   readonly images: NodeImages;
-  readonly sentImages: SentImages;
+  readonly sentImages: SentImageSource | undefined;
   readonly storage: NodeStorage;
-  readonly backups: VolumeBackups;
+  /** By route. */
+  readonly addedServices: ReadonlyMap<string, NodeService>;
   readonly devices: NodeDevices;
   readonly evictions: EvictionManager;
   /** Undefined if pods share the machine's network. */
@@ -57,6 +57,8 @@ export interface PartsDependencies extends NodeAgentDependencies {
   readonly pods: () => NodePods | undefined;
   /** Returns the certificate for requests to other nodes. */
   readonly readNodeClient: () => NodeClient;
+  /** Aborted when the agent closes. */
+  readonly signal: AbortSignal;
   /** Called when the status of the node has changed. */
   readonly onNodeChange: () => void;
 }
@@ -78,11 +80,27 @@ export function openParts(options: NodeAgentOptions, dependencies: PartsDependen
     ...dependencies,
     imageAccess,
     volumeImages: storage.images,
-    isKept: async (name) => isNamedByPod(name, assignedPods.list()) || sentImages.isKept(name),
-    isExpired: (name) => sentImages.isExpired(name),
+    isKept: async (name) =>
+      isNamedByPod(name, assignedPods.list()) || (sentImages?.isKept(name) ?? false),
+    isExpired: async (name) => sentImages?.isExpired(name) ?? false,
   });
-  const onWanted = (name: string): void => images.noteSent(name);
-  const sentImages = new SentImages(nodeName, { ...dependencies, onWanted });
+  const context: AgentContext = {
+    ...options,
+    ...dependencies,
+    events,
+    node: () => nodes.get(nodeName),
+    assignedPods: () => assignedPods.list(),
+    claims: storage.local.claims,
+    wakePod: ({ metadata }) => pods()?.wake(metadata.uid ?? ""),
+    onImageWanted: (name) => images.noteSent(name),
+  };
+  const addedServices = new Map(
+    Object.entries(dependencies.addOns?.services ?? {}).map(([route, open]) => [
+      route,
+      open(context),
+    ]),
+  );
+  const sentImages = addedServices.values().find((one) => one.sentImages)?.sentImages;
   return {
     events,
     nodeEvents,
@@ -96,14 +114,7 @@ export function openParts(options: NodeAgentOptions, dependencies: PartsDependen
     images,
     sentImages,
     storage,
-    backups: new VolumeBackups(options, {
-      ...dependencies,
-      events,
-      node: () => nodes.get(nodeName),
-      assignedPods: () => assignedPods.list(),
-      claims: storage.local.claims,
-      onDumpLoaded: ({ metadata }) => pods()?.wake(metadata.uid ?? ""),
-    }),
+    addedServices,
     devices: new NodeDevices(options, {
       ...dependencies,
       onChange: onNodeChange,

@@ -48,7 +48,7 @@ import { type ClusterLayout, HOST, type NodeLayout } from "../layout/layout.ts";
 import { writeKubeconfigs } from "../layout/write-kubeconfigs.ts";
 import type { ProgressReporter } from "./progress.ts";
 import { agentCertificate } from "./renew-cluster-certificates.ts";
-import type { ClusterDependencies } from "./running-cluster.ts";
+import type { ClusterAddOns, ClusterDependencies } from "./running-cluster.ts";
 import type { LoopStart } from "./control-loops.ts";
 import type { StartedMembers } from "./start-members.ts";
 import { proxyHealthPortOf } from "../layout/ports.ts";
@@ -68,6 +68,7 @@ export interface InProcessCluster extends ComponentContext {
   readonly layout: ClusterLayout;
   readonly api: RunningApiServer;
   readonly env: ClusterDependencies["env"];
+  readonly addOns: ClusterAddOns;
   /**
    * The started components, in start order. The functions in this file append the components that
    * they start, except for the control loops.
@@ -165,7 +166,7 @@ export async function runNode(
       readDockerConfig: () => readDockerConfig(env),
       hostEnv: { ...hostEnvironment(env), ...(layout.isKept ? {} : homeEnvironment(env)) },
     },
-    { ...around, logger, client, runtime },
+    { ...around, logger, client, runtime, addOns: around.addOns.node },
   );
   parts.push(agent);
   return agent;
@@ -232,7 +233,7 @@ export function runControllers(
         const pair = await api.pki.clientCertificate("controller-manager", subject);
         return { ...pair, ca: api.pki.ca };
       },
-      ordersCertificates: layout.isKept, // Temporary clusters have no ingress.
+      addOns: around.addOns.controllers?.({ hasIngress: layout.isKept }), // Temporary clusters have no ingress.
       nodeRanges: nodeRanges(layout),
       loadBalancerPool: proxyMode === "none" ? undefined : loadBalancerIps.split(","),
     },

@@ -119,6 +119,7 @@ export async function runSingle(
       );
     await migrateMovedFolder(layout, { clock, progress, signal });
     if (layout.isKept) recordSuccessfulStart(layout.dataDir, layout.nodes.length);
+    const addOns = await dependencies.loadAddOns();
     const api = await progress.step("API server", async () => {
       const server = await runApiServer(layout, {
         ...around,
@@ -133,7 +134,7 @@ export async function runSingle(
     const client = api.inProcessClient();
     const agents = new Map<string, NodeAgent>();
     const loops = await progress.step("Controllers, scheduler, nodes", async () => {
-      const cluster = { ...around, layout, api, parts, env: dependencies.env };
+      const cluster = { ...around, layout, api, parts, env: dependencies.env, addOns };
       for (const node of layout.nodes) agents.set(node.name, await runNode(node, cluster));
       const schedulerMetrics = await runMetricsServer(
         { name: "scheduler", port: layout.schedulerPort },

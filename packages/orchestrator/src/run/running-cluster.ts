@@ -2,6 +2,8 @@
 import type { StartApiServerOptions } from "@sagong/apiserver";
 import type { Clock } from "@sagong/base";
 import type { ClusterPki } from "@sagong/client/pki";
+import type { ControllerAddOns } from "@sagong/controllers";
+import type { NodeAddOns } from "@sagong/node/for-add-ons";
 import type { ProgressReporter } from "./progress.ts";
 import type { Supervisor } from "./supervisor.ts";
 
@@ -19,6 +21,8 @@ export interface ClusterDependencies {
    * prevents a restart.
    */
   readonly obstacle?: ((part: string) => string | undefined) | undefined;
+  /** Loads the add-ons of the components that run in this process. */
+  readonly loadAddOns: () => Promise<ClusterAddOns>;
   /** The parsed `apiServerArgs` of the layout, for an API server in this process. */
   readonly apiServer?: Partial<StartApiServerOptions> | undefined;
   /** Undefined if the store's member list is already up to date for this machine. */
@@ -27,6 +31,12 @@ export interface ClusterDependencies {
   readonly companion?:
     | ((parts: ComponentControls, pki: ClusterPki) => Promise<BackgroundService>)
     | undefined;
+}
+
+/** The program's additions to each component. */
+export interface ClusterAddOns {
+  readonly controllers?: (cluster: { readonly hasIngress: boolean }) => ControllerAddOns;
+  readonly node?: NodeAddOns;
 }
 
 /** A store membership change that must happen before this machine's member can serve. */

@@ -2,6 +2,7 @@
  * The cluster of one run: the real control plane on simulated processes, its user, the faults, and
  * the checkers, which see every change of the store.
  */
+import { controllerAddOns } from "@sagong/addons/controllers";
 import type { KubeObject } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -76,7 +77,7 @@ export class RolloutCluster {
     for (let i = 0; i < plan.nodes; i++) this.#addNode(`node-${i}`, i);
     for (let i = 0; i < plan.managers; i++) {
       this.#addProgram(`controller-manager-${i}`, new NetworkState(plan.watchDelayMs), (parts) =>
-        startControllerManager({ identity: parts.name }, parts),
+        startControllerManager({ identity: parts.name, addOns: controllerAddOns() }, parts),
       );
     }
     for (let i = 0; i < plan.schedulers; i++) {

@@ -4,27 +4,14 @@
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import {
-  IMAGE_VOLUMES,
-  NETWORK_SYSCTLS,
-  parseImageVolumes,
-  parseNetworkSysctls,
-  parseUlimits,
-  ULIMITS,
-} from "@sagong/api/extensions";
 import type { Container } from "@sagong/api/gen/core-v1";
-import type { RuntimeImage } from "../runtime/image-service.ts";
 import type { ContainerConfig } from "../runtime/model/container-config.ts";
-import type { ContainerState } from "../runtime/model/container-state.ts";
 import { writeAccountKubeconfig } from "./account-kubeconfig.ts";
 import { containerEnvironment, environmentReferences } from "./container-environment.ts";
-import { dockerPolicyOf, dockerRestartAnnotations } from "./docker-restart.ts";
 import { expandVariables } from "./expand-variables.ts";
 import { hostsFile } from "./names/hosts-file.ts";
 import { podDomain, podHostname } from "./pod-hostname.ts";
-import { healthAnnotations } from "./probes/health-check.ts";
-import { portWaitAnnotations } from "./probes/port-wait.ts";
-import { readContainerAnnotation } from "./read-annotation.ts";
+import type { AttemptContext, ContainerSettings } from "./pod-rules.ts";
 import { resourceAnnotations } from "./resize/container-resources.ts";
 import { containerLimits } from "./resize/resource-limits.ts";
 import {
@@ -36,33 +23,25 @@ import {
 import { containerSecurity, containerUser } from "./security-context.ts";
 import { serviceVariables } from "./service-variables.ts";
 import { terminationMount } from "./termination-message.ts";
-import { anonymousVolumesFolder } from "./volumes/anonymous-volumes.ts";
 import { containerDevices, containerMounts } from "./volumes/container-mounts.ts";
 import { readEnvFileValue } from "./volumes/read-env-file.ts";
 import type { VolumeContext } from "./volumes/volume-context.ts";
 
-export interface Attempt {
-  readonly attempt: number;
-  readonly previous: ContainerState | undefined;
-  /** Undefined if the runtime does not unpack images. */
-  readonly image?: RuntimeImage | undefined;
-}
-
 /** Rejects with `RuntimeError` or `VolumeError` if the spec cannot be satisfied. */
 export async function containerConfig(
   container: Container,
-  { attempt, previous, image }: Attempt,
-  place: VolumeContext,
+  place: AttemptContext,
+  settings: ContainerSettings,
 ): Promise<ContainerConfig> {
-  const env = await resolveEnvironment(container, place, image !== undefined);
+  const { attempt, previous, image } = place;
+  const env = await resolveEnvironment(container, place, settings);
   const variables = new Map(env.map(({ name, value }) => [name, value]));
   const expand = (text: string): string => expandVariables(text, variables);
   const devices = containerDevices(container, place);
   // Without isolation, a container sees the machine's devices. Block volumes are then linked at the
   // same location as other volumes.
   const linked = place.isIsolated ? [] : devices.map((one) => ({ ...one, readOnly: false }));
-  const mounts = [...(await containerMounts(container, place, expand)), ...linked];
-  const anonymous = anonymousVolumesFolder(place.pod, container);
+  const mounts = [...(await containerMounts(container, place, expand, settings)), ...linked];
   const lastWords = terminationMount(place, container);
   // A changed image resets the backoff.
   const before = previous?.image === container.image ? previous : undefined;
@@ -72,17 +51,13 @@ export async function containerConfig(
     attempt,
     image: container.image ?? "",
     imageId: image?.id,
-    security: containerSecurity(place.pod, container, SECCOMP_PROFILES),
+    security: containerSecurity(place.pod, container, SECCOMP_PROFILES, settings),
     command: (container.command ?? []).map(expand),
     args: (container.args ?? []).map(expand),
     workingDir: container.workingDir,
     env,
     mounts: lastWords ? [...mounts, lastWords] : mounts,
-    ...(readContainerAnnotation(place.pod, container, IMAGE_VOLUMES, parseImageVolumes)
-      ? { keepsImageVolumes: true }
-      : {}),
-    ...(anonymous === undefined ? {} : { anonymousVolumesFolder: anonymous }),
-    ...(dockerPolicyOf(place.pod, container) ? { keepsFiles: true } : {}),
+    ...settings.config,
     ...(mounts.some((mount) => "copyFromImage" in mount)
       ? { podCreatedAtMs: Date.parse(place.pod.metadata.creationTimestamp ?? "") }
       : {}),
@@ -90,15 +65,8 @@ export async function containerConfig(
       mounts.find(({ containerPath }) => containerPath === HOSTS)?.hostPath ??
       writeHostsFile(place),
     limits: containerLimits(place.pod, container, place.node),
-    ulimits: readContainerAnnotation(place.pod, container, ULIMITS, parseUlimits),
-    networkSysctls: readContainerAnnotation(
-      place.pod,
-      container,
-      NETWORK_SYSCTLS,
-      parseNetworkSysctls,
-    ),
     ...(devices.length > 0 ? { devices } : {}),
-    user: containerUser(place.pod, container),
+    user: containerUser(place.pod, container, settings),
     stdin: container.stdin ? (container.stdinOnce ? "once" : "open") : undefined,
     tty: container.tty ?? false,
     stopSignal: container.lifecycle?.stopSignal,
@@ -107,13 +75,7 @@ export async function containerConfig(
       [BACKOFF_ANNOTATION]: String(nextBackoffMs(before)),
       ...(sinceMs === undefined ? {} : { [CRASHING_SINCE_ANNOTATION]: String(sinceMs) }),
       ...resourceAnnotations(place.pod, container),
-      ...dockerRestartAnnotations(
-        container,
-        { previous: before, isBack: attempt > 0 && !previous },
-        place,
-      ),
-      ...healthAnnotations(place.pod, container, image),
-      ...portWaitAnnotations(place.pod, container),
+      ...settings.annotations,
     },
   };
 }
@@ -128,8 +90,8 @@ function writeHostsFile({ pod, podDir, podIp, podIps = [podIp], node }: VolumeCo
   const hostname = podHostname(pod, node);
   const domain = podDomain(pod, node.names.domain);
   const machineHosts = existsSync(HOSTS) ? readFileSync(HOSTS, "utf8") : "";
-  const { hostIp } = node;
-  writeFileSync(path, hostsFile(pod, { hostname, domain, podIps, hostIp, machineHosts }), {
+  const { hostAliases } = node.rules?.namesOf(pod, node) ?? {};
+  writeFileSync(path, hostsFile(pod, { hostname, domain, podIps, hostAliases, machineHosts }), {
     mode: 0o644,
   });
   return path;
@@ -137,16 +99,18 @@ function writeHostsFile({ pod, podDir, podIp, podIps = [podIp], node }: VolumeCo
 
 async function resolveEnvironment(
   container: Container,
-  place: VolumeContext,
-  /** Whether the container runs from an image, which sets its own variables. */
-  isOfImage: boolean,
+  place: AttemptContext,
+  { hidesServiceVariables }: ContainerSettings,
 ): Promise<ContainerConfig["env"]> {
   const { pod, podIp, podIps, node, sources } = place;
   const references = environmentReferences(pod);
-  const services = serviceVariables(pod, {
-    services: await sources.services(),
-    apiServer: node.apiServer,
-  });
+  const isOfImage = place.image !== undefined; // An image sets its own variables.
+  const services = hidesServiceVariables
+    ? {}
+    : serviceVariables(pod, {
+        services: await sources.services(),
+        apiServer: node.apiServer,
+      });
   const variables = containerEnvironment({
     pod,
     container,

@@ -4,15 +4,8 @@
  * process existed.
  */
 import { mkdirSync } from "node:fs";
-import {
-  COPY_FROM_IMAGE,
-  HOST_PROCESS_FORBIDDEN,
-  POD_NETWORK_MISSING,
-  NETWORK_SYSCTLS,
-  ULIMITS,
-} from "@sagong/api/extensions";
+import { HOST_PROCESS_FORBIDDEN, POD_NETWORK_MISSING } from "@sagong/api/extensions";
 import type { Container, EphemeralContainer, Pod } from "@sagong/api/gen/core-v1";
-import { isLoopback } from "@sagong/api/meta";
 import { type Clock, type Logger } from "@sagong/base";
 import type { RuntimeImage } from "../runtime/image-service.ts";
 import type { ContainerConfig } from "../runtime/model/container-config.ts";
@@ -30,7 +23,7 @@ import { ensureImage } from "./images/ensure-image.ts";
 import { MissingImageError } from "./images/image-error.ts";
 import type { ImagePuller } from "./images/image-puller.ts";
 import type { PodAction } from "./plan-pod-actions.ts";
-import type { PodEvent, PodEventSink } from "./pod-event.ts";
+import type { PodEventSink } from "./pod-event.ts";
 import { isAttempt, isEphemeral, type StartFailure } from "./pod-observation.ts";
 import { resourceAnnotations } from "./resize/container-resources.ts";
 import {
@@ -78,12 +71,6 @@ export interface ContainerLifecycleDependencies {
 /** The kubelet has no limit. A deletion, a stop or a restart ends the wait earlier. */
 const POST_START_TIMEOUT_MS = 6 * 3_600_000;
 
-const NOT_FILLED_WARNING: PodEvent = {
-  type: "Warning",
-  reason: "VolumeNotFilled",
-  message: `This node's container runtime does not apply ${COPY_FROM_IMAGE}: new volumes are empty`,
-};
-
 export class ContainerLifecycle {
   readonly #options: ContainerLifecycleOptions;
   readonly #dependencies: ContainerLifecycleDependencies;
@@ -118,19 +105,20 @@ export class ContainerLifecycle {
       await this.#dropOldAttempts(context.sandboxId, name, attempt);
       mkdirSync(this.#options.logDir, { recursive: true });
       const image = await this.#ensureImage(container);
+      const { features } = context.handler;
+      const place = { ...context, attempt, previous: action.previous, image, features };
+      const settings = context.node.rules?.settingsOf(container, place) ?? {};
+      if (image) checkImageUser(context.pod, container, image, settings);
       const config = {
-        ...(await containerConfig(container, { ...action, image }, context)),
+        ...(await containerConfig(container, place, settings)),
         ...(await this.#findTarget(container, context.sandboxId)),
       };
       // The agent has already listed the containers that it stops.
       if (this.#options.signal.aborted) return;
-      const { features } = context.handler;
       const writable = checkHostProtections(context.pod, container, { config, features });
       if (attempt === 0 && writable.length > 0) event(notAppliedWarning(writable));
       if (isEphemeral(context.pod, container)) this.#reportIgnoredFields(context.pod);
-      const needsFiles = config.mounts.some((mount) => mount.copyFromImage !== undefined);
-      if (needsFiles && image && !features.fillsVolumes) event(NOT_FILLED_WARNING);
-      this.#reportIgnoredKernelSettings(config);
+      for (const warning of settings.warnings ?? []) event(warning);
       const runsOn = { podIp: context.podIp, isHostProcess: !features.unpacksImages };
       if (attempt === 0) for (const one of unappliedSettingWarnings(container, runsOn)) event(one);
       const id = await runtime.createContainer(context.sandboxId, config, ending);
@@ -238,15 +226,13 @@ export class ContainerLifecycle {
     const { pod, sources, handler } = this.#options.context();
     if (!handler.images) return undefined;
     const { puller, event } = this.#dependencies;
-    const image = await ensureImage(pod, container, {
+    return ensureImage(pod, container, {
       images: handler.images,
       puller,
       sources,
       event,
       granted: this.#grantedImages,
     });
-    checkImageUser(pod, container, image);
-    return image;
   }
 
   /** Finds the container whose processes an ephemeral container wants to see. */
@@ -271,14 +257,6 @@ export class ContainerLifecycle {
     const { securityFields } = this.#options.context().handler.features;
     const ignored = ignoredContainerFields(pod, "ephemeralContainers", securityFields);
     if (ignored.length > 0) event(notAppliedWarning(ignored));
-  }
-
-  #reportIgnoredKernelSettings({ ulimits, networkSysctls }: ContainerConfig): void {
-    const { handler, pod, podIp } = this.#options.context();
-    const isSupported = handler.features.securityFields.includes("ulimits");
-    if (ulimits && !isSupported) this.#dependencies.event(notAppliedWarning([ULIMITS]));
-    if (networkSysctls && (!isSupported || pod.spec?.hostNetwork || isLoopback(podIp)))
-      this.#dependencies.event(notAppliedWarning([NETWORK_SYSCTLS]));
   }
 
   /** Runs postStart. If it fails, the container is stopped and restarted according to its restart policy. */

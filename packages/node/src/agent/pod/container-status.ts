@@ -9,7 +9,6 @@ import type {
 } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import type { ContainerState } from "../runtime/model/container-state.ts";
-import { dockerPolicyOf } from "./docker-restart.ts";
 import { delayBeforeRestartMs, hasFinalPhase, willRestart } from "./plan-pod-actions.ts";
 import {
   attemptsOf,
@@ -174,12 +173,12 @@ function waitingForRestart(
     return { reason: failure.reason, message: failure.message };
   }
   const delayMs = delayBeforeRestartMs(observation, container, ended);
-  // Under Docker's policies, `terminated` is only reported for a container that will not restart.
-  const isDocker = dockerPolicyOf(pod, container) !== undefined;
+  // Under an add-on's rules, `terminated` is only reported for a container that will not restart.
+  const hasOwnRules = observation.restarts?.covers(container) ?? false;
   // A container that was stopped with its node has not failed, either.
-  if ((isDocker && delayMs === 0) || observation.interrupted.has(ended.id))
+  if ((hasOwnRules && delayMs === 0) || observation.interrupted.has(ended.id))
     return { reason: "ContainerCreating" };
-  if (!isDocker && (delayMs === 0 || nowMs >= (ended.finishedAtMs ?? 0) + delayMs)) {
+  if (!hasOwnRules && (delayMs === 0 || nowMs >= (ended.finishedAtMs ?? 0) + delayMs)) {
     const reason = "RestartingAllContainers";
     return reset.has(ended.id) ? { reason, message: "The pod begins again" } : undefined;
   }

@@ -14,6 +14,7 @@ import type {
 import type { KeyPair } from "@sagong/client/pki";
 import type { RegistryCredentials } from "../runtime/image-service.ts";
 import type { ClusterDnsSettings } from "./names/pod-dns.ts";
+import type { PodRules } from "./pod-rules.ts";
 import type { DeviceRequest, PublishRequest, UnpackRequest } from "./volumes/volume-context.ts";
 
 export interface NodeContext {
@@ -42,6 +43,8 @@ export interface NodeContext {
   readonly bootId?: string | undefined;
   /** Ids of the containers that were stopped by the node's last shutdown. */
   readonly stoppedContainers?: ReadonlySet<string> | undefined;
+  /** Default: Kubernetes' rules alone. */
+  readonly rules?: PodRules | undefined;
 }
 
 /**
@@ -54,7 +57,7 @@ export interface PodSources {
   /** Returns the machine's own credentials for an image. Default: none. */
   machineCredentials?(image: string): Promise<readonly RegistryCredentials[]>;
   /**
-   * Makes an image that `sagong deploy` has sent ready for containers, with the help of other nodes.
+   * Makes a sent image ready for containers, with the help of other nodes.
    * Rejects with `RuntimeError`. Default: such images are not available.
    */
   fetchSentImage?(name: string): Promise<void>;

@@ -14,13 +14,6 @@ import { allContainers } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import type { ContainerState } from "../runtime/model/container-state.ts";
-import {
-  dockerDelayMs,
-  dockerPolicyOf,
-  openRequestOf,
-  dockerPolicyRestarts,
-  staysRunningAfterExit,
-} from "./docker-restart.ts";
 import { type GracePeriodOverrides, graceMsOf } from "./grace-period.ts";
 import {
   attemptsOf,
@@ -110,7 +103,7 @@ export function hasFinalPhase(observation: PodObservation): boolean {
   const { pod } = observation;
   if (hasEnded(pod)) return true;
   if (findFailedInitContainer(observation)) return true;
-  if (staysRunningAfterExit(pod)) return false;
+  if (observation.restarts?.staysRunning) return false;
   const containers = pod.spec?.containers ?? [];
   return (
     containers.length > 0 &&
@@ -142,15 +135,15 @@ export function willRestart(
   container: Container,
   ended: ContainerState,
 ): boolean {
-  const { pod, replaced, reset } = observation;
+  const { pod, replaced, reset, restarts } = observation;
   if (isEphemeral(pod, container)) return false;
-  const request = openRequestOf(pod, container, ended);
+  const request = restarts?.openRequest(container, ended);
   if (request) return request === "restart";
   if (isSidecar(pod, container) || replaced.has(ended.id) || reset.has(ended.id)) return true;
   if (findRestartAllTrigger(observation)) return true;
   if (isInit(pod, container) && ended.exitCode === 0) return false;
-  const policy = dockerPolicyOf(pod, container);
-  if (policy) return observation.interrupted.has(ended.id) || dockerPolicyRestarts(policy, ended);
+  if (restarts?.covers(container))
+    return observation.interrupted.has(ended.id) || restarts.shouldRestart(ended);
   return shouldRestart(pod, container, ended.exitCode ?? 137);
 }
 
@@ -160,10 +153,11 @@ export function delayBeforeRestartMs(
   container: Container,
   ended: ContainerState,
 ): number {
+  const { restarts } = observation;
   const isEndedByAgent =
     observation.replaced.has(ended.id) || isRestartedExternally(observation, container, ended);
-  if (isEndedByAgent || openRequestOf(observation.pod, container, ended)) return 0;
-  return dockerPolicyOf(observation.pod, container) ? dockerDelayMs(ended) : restartDelayMs(ended);
+  if (isEndedByAgent || restarts?.openRequest(container, ended)) return 0;
+  return restarts?.covers(container) ? restarts.delayMs(ended) : restartDelayMs(ended);
 }
 
 /**
@@ -275,7 +269,7 @@ function planContainer(
       return [];
     }
   }
-  if (!current) return openRequestOf(observation.pod, container, current) ? [] : start(0);
+  if (!current) return observation.restarts?.openRequest(container, current) ? [] : start(0);
   if (isEphemeral(observation.pod, container)) {
     // Pod-level limits also apply to ephemeral containers.
     const needsResize =
@@ -291,11 +285,11 @@ function planContainer(
  * kubelet's container hash. Other fields cannot change.
  */
 function planRunning(
-  { pod, probes }: PodObservation,
+  { pod, probes, restarts }: PodObservation,
   container: Container,
   { id: containerId, image, annotations }: ContainerState,
 ): PodAction[] {
-  const request = openRequestOf(pod, container, { annotations });
+  const request = restarts?.openRequest(container, { annotations });
   if (request) {
     const message = `Stopping container ${container.name}: a ${request} was requested`;
     return [stopAction(pod, container, { containerId, message })];

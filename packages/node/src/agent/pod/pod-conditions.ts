@@ -3,7 +3,6 @@
  * (status/generate.go). Pure.
  */
 import { allContainers } from "@sagong/api";
-import { HEALTH_CONDITION, healthConditionFields, LOADING_DUMP } from "@sagong/api/extensions";
 import type { ContainerStatus, PodCondition } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { mayRestartAll } from "@sagong/api/types";
@@ -37,7 +36,7 @@ export function podConditions(observation: PodObservation, input: ConditionInput
     ["ContainersReady", containersReady],
     ...restartAllConditions(observation, input.phase),
     ...disruptionConditions(observation),
-    ...healthConditions(observation),
+    ...checkConditions(observation),
     ...(isOver ? [] : resizeConditions(observation)),
     // A pod that was created with a node name has no such condition from the scheduler.
     ["PodScheduled", TRUE],
@@ -81,20 +80,16 @@ function disruptionConditions({
   return [["DisruptionTarget", { status: "True", reason: "TerminationByKubelet", message }]];
 }
 
-/** Only one container per pod can have a Docker-style health check. */
-function healthConditions({
+function checkConditions({
   probes,
 }: PodObservation): (readonly [type: string, finding: Finding])[] {
-  const health = [...probes.values()].find((one) => one.health)?.health;
-  return health ? [[HEALTH_CONDITION, healthConditionFields(health)]] : [];
+  return [...probes.values()].flatMap(({ condition }) =>
+    condition ? [[condition.type, condition] as const] : [],
+  );
 }
 
 /** Conditions that only exist while they apply. No other component writes them. */
-export const PASSING_CONDITIONS: readonly string[] = [
-  "PodResizePending",
-  RESIZE_IN_PROGRESS,
-  HEALTH_CONDITION,
-];
+export const PASSING_CONDITIONS: readonly string[] = ["PodResizePending", RESIZE_IN_PROGRESS];
 
 /**
  * Conditions of a resize (KEP-1287). Both can be true if a new resize is requested during the
@@ -145,14 +140,8 @@ function checkInitialized(
   return { status: "False", reason: "ContainersNotInitialized", message };
 }
 
-function checkReady({ pod, hasPendingDump }: PodObservation, containersReady: Finding): Finding {
-  // This reason comes first, because it keeps clients away from a database that is still starting.
-  if (hasPendingDump)
-    return {
-      status: "False",
-      reason: LOADING_DUMP,
-      message: "the restored dump is not loaded yet",
-    };
+function checkReady({ pod, unready }: PodObservation, containersReady: Finding): Finding {
+  if (unready) return { status: "False", ...unready };
   if (containersReady.status !== "True") return containersReady;
   const closed = (pod.spec?.readinessGates ?? []).flatMap(({ conditionType }) => {
     const condition = pod.status?.conditions?.find(({ type }) => type === conditionType);

@@ -2,7 +2,11 @@ import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import { podDomain, podHostname } from "./pod-hostname.ts";
 
-const machine = { hostname: "machine", names: { servers: [], domain: "cluster.local" } };
+const machine = {
+  hostIp: "",
+  hostname: "machine",
+  names: { servers: [], domain: "cluster.local" },
+};
 
 describe("podHostname()", () => {
   it.each<[string, object, string]>([

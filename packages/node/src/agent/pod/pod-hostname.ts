@@ -1,6 +1,5 @@
 /** Names of a pod (the kubelet's GeneratePodHostNameAndDomain). */
 import type { Stored } from "@sagong/api";
-import { annotatedHostname } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { NodeContext } from "./node-context.ts";
 
@@ -9,19 +8,19 @@ const MAX_LENGTH = 63;
 
 /**
  * Returns the pod's host name, which is also its containers' HOSTNAME. The name comes from the
- * spec, an annotation, or the pod's name. A pod on the host network gets the machine's name.
+ * spec, an add-on, or the pod's name. A pod on the host network gets the machine's name.
  */
 export function podHostname(
   pod: Stored<Pod>,
-  { hostname: machine, names }: Pick<NodeContext, "hostname" | "names">,
+  node: Pick<NodeContext, "hostIp" | "hostname" | "names" | "rules">,
 ): string {
   const { metadata, spec } = pod;
   if (spec?.hostnameOverride) return truncateHostname(spec.hostnameOverride);
-  if (spec?.hostNetwork) return machine;
-  const annotated = annotatedHostname(pod);
-  if (annotated !== undefined) return annotated;
+  if (spec?.hostNetwork) return node.hostname;
+  const given = node.rules?.namesOf(pod, node).hostname;
+  if (given !== undefined) return given;
   const name = spec?.hostname || truncateHostname(metadata.name);
-  const domain = spec?.setHostnameAsFQDN === true ? podDomain(pod, names.domain) : undefined;
+  const domain = spec?.setHostnameAsFQDN === true ? podDomain(pod, node.names.domain) : undefined;
   return domain === undefined ? name : `${name}.${domain}`;
 }
 

@@ -1,9 +1,9 @@
 /** The observed state of one pod. Planning and status reports are based on this state. */
 import { allContainers } from "@sagong/api";
-import type { Health } from "@sagong/api/extensions";
-import type { Container, Pod, PodStatus } from "@sagong/api/gen/core-v1";
+import type { Container, Pod, PodCondition, PodStatus } from "@sagong/api/gen/core-v1";
 import { type ContainerState, START_ERROR } from "../runtime/model/container-state.ts";
 import type { ResourceLimits } from "../runtime/model/resource-limits.ts";
+import type { PodRestarts, UnreadyCause } from "./pod-rules.ts";
 import type { PendingResize } from "./resize/pod-allocation.ts";
 
 export interface PodObservation {
@@ -15,8 +15,9 @@ export interface PodObservation {
    */
   readonly reported: PodStatus | undefined;
   readonly nowMs: number;
-  /** Whether a restored dump still has to be loaded. */
-  readonly hasPendingDump?: boolean;
+  /** The answers of an add-on's `PodRules`. */
+  readonly restarts?: PodRestarts | undefined;
+  readonly unready?: UnreadyCause | undefined;
   readonly sandbox: ObservedSandbox | undefined;
   /** Time of the next attempt after creating the sandbox has failed. */
   readonly sandboxRetryAtMs?: number | undefined;
@@ -35,10 +36,7 @@ export interface PodObservation {
    * begins again with its init containers.
    */
   readonly reset: ReadonlySet<string>;
-  /**
-   * Ids of containers that have a Docker restart policy and were stopped together with their node.
-   * They restart at once.
-   */
+  /** Ids of containers that were stopped together with their node. They restart without a delay. */
   readonly interrupted: ReadonlySet<string>;
   /** Termination messages, keyed by container id. */
   readonly messages: ReadonlyMap<string, string>;
@@ -90,8 +88,8 @@ export interface ProbeResults {
    * be stopped.
    */
   readonly unhealthy: string | undefined;
-  /** Result of a Docker-style health check, which replaces the readiness probe. */
-  readonly health?: Health | undefined;
+  /** The pod condition that an add-on's check reports. */
+  readonly condition?: Pick<PodCondition, "type" | "status" | "reason" | "message"> | undefined;
 }
 
 export interface StartFailure {

@@ -1,7 +1,7 @@
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import type { ContainerState } from "../runtime/model/container-state.ts";
-import { findInterruptedContainers } from "./docker-restart.ts";
+import { findInterruptedContainers } from "./interrupted-containers.ts";
 import type { NodeContext } from "./node-context.ts";
 import { planPod } from "./plan-pod-actions.ts";
 import type { PodObservation } from "./pod-observation.ts";

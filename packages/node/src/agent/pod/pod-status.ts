@@ -8,7 +8,6 @@ import { timeText } from "@sagong/api/meta";
 import { sumOf } from "@sagong/api/quota";
 import { hasEnded, podTotals } from "@sagong/api/types";
 import { containerStatus } from "./container-status.ts";
-import { staysRunningAfterExit } from "./docker-restart.ts";
 import { findFailedInitContainer, isInitialized, willRestart } from "./plan-pod-actions.ts";
 import { podConditions } from "./pod-conditions.ts";
 import {
@@ -130,7 +129,7 @@ function podPhase(observation: PodObservation, initialized: boolean): string {
       const ended = states[i];
       return ended !== undefined && willRestart(observation, container, ended);
     });
-    if ((isAgain || staysRunningAfterExit(pod)) && !isStopping) return "Running";
+    if ((isAgain || observation.restarts?.staysRunning) && !isStopping) return "Running";
     if (hasRunningSidecar(observation)) return "Running";
     return states.every((state) => state?.exitCode === 0) ? "Succeeded" : "Failed";
   }

@@ -7,7 +7,6 @@
  * rules.
  */
 import type { Stored } from "@sagong/api";
-import { restartPolicyOf, runRequestOf } from "@sagong/api/extensions";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
@@ -16,7 +15,7 @@ import type { ContainerState } from "../runtime/model/container-state.ts";
 import { removeMountedFolder } from "../runtime/mounts.ts";
 import { backoffEvents } from "./backoff-events.ts";
 import { ContainerLifecycle } from "./container-lifecycle.ts";
-import { findInterruptedContainers } from "./docker-restart.ts";
+import { findInterruptedContainers } from "./interrupted-containers.ts";
 import { lastLogLines } from "./last-log-lines.ts";
 import { activeDeadlineMs, planPod, type PodAction } from "./plan-pod-actions.ts";
 import { RESIZE_IN_PROGRESS } from "./pod-conditions.ts";
@@ -33,7 +32,6 @@ import { PodAllocation } from "./resize/pod-allocation.ts";
 import { withoutBackoff } from "./restart-backoff.ts";
 import { SandboxLifecycle } from "./sandbox-lifecycle.ts";
 import { TerminationMessages } from "./termination-messages.ts";
-import { hasPendingDump } from "./volumes/pending-dump.ts";
 import { PodVolumes } from "./volumes/pod-volumes.ts";
 import type { VolumeContext } from "./volumes/volume-context.ts";
 import { volumeRefreshAtMs } from "./volumes/volume-refresh.ts";
@@ -117,6 +115,7 @@ export class PodWorker {
     );
     this.#probes = new PodProbes({
       ...dependencies,
+      rules: options.node.rules,
       counts: dependencies.probeCounts,
       scheme: () => this.#sandbox.handler.features.scheme,
       otherAt: async (place) =>
@@ -150,7 +149,8 @@ export class PodWorker {
   }
 
   update(pod: Stored<Pod>): void {
-    if (runRequestOf(pod) !== runRequestOf(this.#pod)) this.#containers.abandonPostStartHooks();
+    const [now, before] = [pod, this.#pod].map((one) => this.#options.node.rules?.restartsOf(one));
+    if (now?.request !== before?.request) this.#containers.abandonPostStartHooks();
     this.#allocation.setDesired(pod);
     this.requestSync();
   }
@@ -208,9 +208,8 @@ export class PodWorker {
     observation = { ...observation, probes: this.#probes.results };
     const { actions, wakeAtMs } = planPod(observation);
     // A container without probes is reported as running and ready in a single step, as in the
-    // kubelet. Docker reports a start at once, and the services that depend on it start then.
-    const isLikeDocker = restartPolicyOf(this.#pod) !== undefined;
-    if (isLikeDocker || !this.#probes.isStarting) this.#reportStatus(observation);
+    // kubelet. Under an add-on's restart rules, a start is reported at once: other pods may wait for it.
+    if (observation.restarts || !this.#probes.isStarting) this.#reportStatus(observation);
     for (const action of actions) this.#applyAction(action);
     const isDeferred = this.#allocation.pending?.reason === "Deferred";
     const resizeAtMs = isDeferred ? observation.nowMs + RESIZE_RETRY_MS : undefined;
@@ -242,6 +241,7 @@ export class PodWorker {
     for (const ended of this.#terminationMessages.readNew(this.#pod, containers))
       this.#reportPortInUse(ended);
     const { serving } = this;
+    const { node, podDir } = this.#options;
     return {
       pod: this.#pod,
       reported: this.#reported,
@@ -256,7 +256,7 @@ export class PodWorker {
       reset: this.#reset.ids,
       interrupted: findInterruptedContainers(containers, {
         pod: this.#pod,
-        node: this.#options.node,
+        node,
         watchedSinceMs: this.#createdAtMs,
       }),
       messages: this.#terminationMessages.byContainerId,
@@ -264,7 +264,8 @@ export class PodWorker {
         ? await this.#dependencies.ports.findConflictingContainers(serving)
         : new Set(),
       volumes: this.#volumes.state,
-      hasPendingDump: hasPendingDump(this.#pod, this.#options.podDir),
+      restarts: node.rules?.restartsOf(this.#pod),
+      unready: node.rules?.whyUnready(this.#pod, podDir),
       pendingResize: this.#allocation.pending,
       resizeError: this.#allocation.error,
       eviction: this.#eviction,

@@ -1,4 +1,3 @@
-import { RESTART_POLICY, SERVICE_REVISION } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import { containerSecurity, containerUser, ignoredSecurityFields } from "./security-context.ts";
@@ -66,15 +65,4 @@ describe("ignoredSecurityFields()", () => {
       "spec.containers{c}.securityContext.capabilities",
     ]);
   });
-});
-
-it.each([
-  [{}, undefined, undefined],
-  [{ [RESTART_POLICY]: "no" }, undefined, "RuntimeDefault"],
-  [{ [SERVICE_REVISION]: "run" }, undefined, "RuntimeDefault"],
-  [{ [RESTART_POLICY]: "no" }, { type: "Unconfined" }, "Unconfined"],
-])("containerSecurity() with %j and the profile %j filters by %s", (annotations, given, type) => {
-  const [pod, container] = podAndContainer(undefined, given && { seccompProfile: given });
-  const { seccomp } = containerSecurity({ ...pod, metadata: { annotations } }, container, "/");
-  expect(seccomp?.type).toBe(type);
 });

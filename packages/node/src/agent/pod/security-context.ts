@@ -3,14 +3,6 @@
  * a runtime does not apply are listed, so that nobody relies on them. Pure.
  */
 import { join } from "node:path";
-import {
-  GROUP_ADD,
-  parseGroupAdd,
-  parseRunAs,
-  RESTART_POLICY,
-  RUN_AS,
-  SERVICE_REVISION,
-} from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import type { RuntimeImage } from "../runtime/image-service.ts";
 import type {
@@ -20,23 +12,25 @@ import type {
 } from "../runtime/model/container-config.ts";
 import { RuntimeError } from "../runtime/runtime.ts";
 import type { PodEvent } from "./pod-event.ts";
-import { readContainerAnnotation } from "./read-annotation.ts";
+import type { ContainerSettings } from "./pod-rules.ts";
 
 /**
  * Returns the user that a container runs as. The container's fields override the pod's, and both
- * override the annotations. Undefined selects the runtime's default user. Throws `RuntimeError`
+ * override an add-on's settings. Undefined selects the runtime's default user. Throws `RuntimeError`
  * with the kubelet's message if runAsNonRoot forbids the user.
  */
-export function containerUser(pod: Pod, container: Container): ContainerUser | undefined {
+export function containerUser(
+  pod: Pod,
+  container: Container,
+  { runAs, addedGroups: added = [] }: ContainerSettings = {},
+): ContainerUser | undefined {
   const context = {
     ...definedUserFields(pod.spec?.securityContext),
     ...definedUserFields(container.securityContext),
   };
-  const annotated = readContainerAnnotation(pod, container, RUN_AS, parseRunAs);
-  const added = readContainerAnnotation(pod, container, GROUP_ADD, parseGroupAdd) ?? [];
   const { runAsNonRoot: nonRoot = false } = context;
-  const [uid, user] = splitIdOrName(context.runAsUser ?? annotated?.user);
-  const [gid, group] = splitIdOrName(context.runAsGroup ?? annotated?.group);
+  const [uid, user] = splitIdOrName(context.runAsUser ?? runAs?.user);
+  const [gid, group] = splitIdOrName(context.runAsGroup ?? runAs?.group);
   if (nonRoot && uid === 0) {
     throw new RuntimeError(
       "CreateContainerConfigError",
@@ -45,10 +39,9 @@ export function containerUser(pod: Pod, container: Container): ContainerUser | u
   }
   const { fsGroup, supplementalGroups = [] } = pod.spec?.securityContext ?? {};
   const groups = [...supplementalGroups, fsGroup, ...added].filter((id) => typeof id === "number");
-  // If a user has an explicit group, Docker does not add the user's groups from /etc/group.
+  // If a user has an explicit group, the user's groups from /etc/group are not added.
   const isStrict =
-    pod.spec?.securityContext?.supplementalGroupsPolicy === "Strict" ||
-    annotated?.group !== undefined;
+    pod.spec?.securityContext?.supplementalGroupsPolicy === "Strict" || runAs?.group !== undefined;
   const policy = isStrict ? { hasOnlyTheseGroups: true } : {};
   const names = { user, group, groups: added.filter((name) => typeof name === "string") };
   if ((user ?? group ?? names.groups[0]) !== undefined)
@@ -67,8 +60,13 @@ function splitIdOrName(
  * Checks the image's user if the pod requires a non-root user but sets none (the kubelet's
  * verifyRunAsNonRoot).
  */
-export function checkImageUser(pod: Pod, container: Container, { user }: RuntimeImage): void {
-  const wanted = containerUser(pod, container);
+export function checkImageUser(
+  pod: Pod,
+  container: Container,
+  { user }: RuntimeImage,
+  settings: ContainerSettings = {},
+): void {
+  const wanted = containerUser(pod, container, settings);
   // If the pod specifies the user by name, the runtime does this check.
   if (!wanted?.nonRoot || (wanted.uid ?? wanted.names?.user) !== undefined) return;
   const who = `(pod: "${pod.metadata.name}_${pod.metadata.namespace}(${pod.metadata.uid})", container: ${container.name})`;
@@ -92,12 +90,10 @@ export function containerSecurity(
   { securityContext = {} }: Container,
   /** Folder of the seccomp profiles that pods refer to. */
   profileDir: string,
+  { filtersSystemCalls }: ContainerSettings = {},
 ): ContainerSecurity {
   const ofPod = pod.spec?.securityContext;
-  const { annotations = {} } = pod.metadata;
-  // Docker filters the system calls of every container. Kubernetes does so only on request.
-  const isCompose = RESTART_POLICY in annotations || SERVICE_REVISION in annotations;
-  const usual = isCompose ? { type: "RuntimeDefault" } : undefined;
+  const usual = filtersSystemCalls ? { type: "RuntimeDefault" } : undefined;
   const seccomp = securityContext.seccompProfile ?? ofPod?.seccompProfile ?? usual;
   const appArmor = securityContext.appArmorProfile ?? ofPod?.appArmorProfile;
   const { add = [], drop = [] } = securityContext.capabilities ?? {};

@@ -28,11 +28,6 @@ const SERVICES = [
 ];
 
 describe("serviceVariables()", () => {
-  it("gives none to a Compose service without a token", () => {
-    const compose = { ...pod(false), metadata: { annotations: { "sagong.dev/revision": "1" } } };
-    expect(serviceVariables(compose, { services: SERVICES, apiServer: undefined })).toEqual({});
-  });
-
   it("sets the kubelet's Docker link variables for each service with a cluster IP", () => {
     const variables = serviceVariables(pod(true), { services: SERVICES, apiServer: undefined });
     expect(variables).toMatchObject({

@@ -1,6 +1,5 @@
 /** Environment variables that describe services to a container (the kubelet's envvars). Pure. */
-import { ACCOUNT_FOLDER, type Stored } from "@sagong/api";
-import { SERVICE_REVISION } from "@sagong/api/extensions";
+import type { Stored } from "@sagong/api";
 import type { Pod, Service, ServicePort } from "@sagong/api/gen/core-v1";
 import { urlHost } from "@sagong/base";
 
@@ -16,16 +15,11 @@ export interface ServiceVariablesOptions {
 /**
  * Returns the variables for the service `kubernetes`, and for all services in the pod's namespace
  * that have an address. If `enableServiceLinks` is false, only `kubernetes` is included.
- * A Compose service without a token gets none: many programs change their behaviour if they see them.
  */
 export function serviceVariables(
   { metadata, spec }: Pod,
   { services, apiServer }: ServiceVariablesOptions,
 ): Readonly<Record<string, string>> {
-  const hasToken = spec?.containers[0]?.volumeMounts?.some(
-    (one) => one.mountPath === ACCOUNT_FOLDER,
-  );
-  if (metadata.annotations?.[SERVICE_REVISION] !== undefined && !hasToken) return {};
   const hasLinks = spec?.enableServiceLinks !== false;
   const variables: Record<string, string> = {};
   const isMaster = (one: Service): boolean =>

@@ -1,6 +1,6 @@
 /** Creates a pod's sandbox, and reports once which settings of the pod this node does not apply. */
 import { allContainers, qosClass, type Stored } from "@sagong/api";
-import { HOST_GATEWAY, HOSTNAME, JOIN_NETWORK, NAMES, OFFER_NETWORK } from "@sagong/api/extensions";
+import { JOIN_NETWORK, OFFER_NETWORK } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { handlerOf } from "../runtime/combined-runtime.ts";
 import type { PodSandboxConfig, PortMapping } from "../runtime/model/pod-sandbox.ts";
@@ -44,7 +44,8 @@ export async function startPodSandbox(
   const { podDir, logDir, node, users } = place;
   const { name, namespace = "", uid } = pod.metadata;
   savePod(podDir, pod); // Saved before anything starts, so that a later agent can end it.
-  const dns = podDns(pod, { cluster: node.names, machine: machineDns() });
+  const { searches, hasDockerDns = false, fields = [] } = node.rules?.namesOf(pod, node) ?? {};
+  const dns = podDns(pod, { cluster: { ...node.names, searches }, machine: machineDns() });
   const { securityContext, hostPID, hostIPC, shareProcessNamespace } = pod.spec ?? {};
   const runtimeHandler = place.handlerBefore || (await findHandler(pod, { ...place, runtime }));
   const { features } = handlerOf(runtime, runtimeHandler);
@@ -60,7 +61,7 @@ export async function startPodSandbox(
     portMappings: hostPortsOf(pod),
     hostname: pod.spec?.hostNetwork ? undefined : podHostname(pod, node),
     dns: dns.config,
-    hasDockerDns: pod.metadata.annotations?.[NAMES] !== undefined,
+    hasDockerDns,
     offersNetwork: pod.metadata.annotations?.[OFFER_NETWORK],
     joinsNetwork: pod.metadata.annotations?.[JOIN_NETWORK],
     runtimeHandler,
@@ -94,7 +95,7 @@ export async function startPodSandbox(
     ...ignoredSecurityFields(pod, securityFields),
   ];
   if (ignored.length > 0) event(notAppliedWarning(ignored));
-  for (const message of hasOwnNames ? dns.omissions : ignoredDnsWarnings(pod)) {
+  for (const message of hasOwnNames ? dns.omissions : ignoredDnsWarnings(pod, fields)) {
     event({ type: "Warning", reason: "DNSConfigForming", message });
   }
   const user = firstNonRootUser(pod);
@@ -129,12 +130,12 @@ function wantsUserNamespace(
  * Returns messages about name resolution settings that are ignored because pods use the machine's
  * files.
  */
-function ignoredDnsWarnings({ metadata, spec }: Pod): readonly string[] {
+function ignoredDnsWarnings({ spec }: Pod, others: readonly string[]): readonly string[] {
   const fields = [
     ...(spec?.hostAliases?.length ? ["spec.hostAliases"] : []),
     ...(spec?.dnsConfig ? ["spec.dnsConfig"] : []),
     ...(spec?.dnsPolicy === "None" ? ["spec.dnsPolicy"] : []),
-    ...[NAMES, HOSTNAME, HOST_GATEWAY].filter((key) => metadata.annotations?.[key]),
+    ...others,
   ];
   if (fields.length === 0) return [];
   return [

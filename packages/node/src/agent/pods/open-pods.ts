@@ -39,7 +39,7 @@ export function openPods(
       nodes.get(nodeName) ?? dependencies.client.get(NODES, { name: nodeName }, { signal: call }),
   });
   return new NodePods(
-    { dataDir, context: nodeContext(facts, options) },
+    { dataDir, context: { ...nodeContext(facts, options), rules: dependencies.addOns?.podRules } },
     {
       ...dependencies,
       runtime: keepRemovedRuns(dependencies.runtime, parts.keptLogs),

@@ -15,12 +15,10 @@ import type { ObjectClient } from "@sagong/client";
 import type { EventRecorder } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
 import type { DockerConfig } from "../../images/registry-client/credentials.ts";
+import type { SentImageSource } from "../add-ons.ts";
 import type { NodeDevices } from "../devices/node-devices.ts";
 import { machineCredentials } from "../pod/images/machine-credentials.ts";
 import type { PodSources } from "../pod/node-context.ts";
-import { RuntimeError } from "../runtime/runtime.ts";
-import { failureCause, failureText } from "../sent-images/failure-text.ts";
-import type { SentImages } from "../sent-images/sent-images.ts";
 import type { NodeStorage } from "../storage/node-storage.ts";
 import type { HostProcessGate } from "./host-process-gate.ts";
 import { PodCertificate } from "./pod-certificate.ts";
@@ -38,7 +36,7 @@ export interface PodReferencesParts {
   readonly events: EventRecorder;
   readonly hostProcesses: HostProcessGate;
   readonly storage: NodeStorage;
-  readonly sentImages: SentImages;
+  readonly sentImages: SentImageSource | undefined;
   readonly devices: NodeDevices;
   readonly services: Informer<Service>;
   /** If undefined, the local user is assumed to have no registry logins. */
@@ -86,14 +84,7 @@ export function podReferences(namespace: string, parts: PodReferencesParts): Pod
       const read = readDockerConfig;
       return read ? machineCredentials(image, read, logger) : [];
     },
-    fetchSentImage: (name) =>
-      parts.sentImages.fetch(name).catch((error: unknown) => {
-        signal.throwIfAborted();
-        throw new RuntimeError("ErrImagePull", failureText(error), {
-          cause: error,
-          details: { cause: failureCause(error) },
-        });
-      }),
+    fetchSentImage: async (name) => parts.sentImages?.fetch(name),
     secret: (name): Promise<Secret | undefined> =>
       ifFound(client.get(SECRETS, { namespace, name }, { signal })),
     runtimeHandler: async (name) =>

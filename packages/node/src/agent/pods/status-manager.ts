@@ -21,6 +21,7 @@ import {
   TaskGroup,
 } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
+import type { NodeAddOns } from "../add-ons.ts";
 import { PASSING_CONDITIONS } from "../pod/pod-conditions.ts";
 import { unreadyStatus } from "../pod/unready-status.ts";
 
@@ -28,6 +29,7 @@ export interface StatusManagerDependencies {
   readonly client: ObjectClient;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly addOns?: NodeAddOns | undefined;
 }
 
 interface Entry {
@@ -49,6 +51,7 @@ const REFUSALS_MAX = 5;
 const IS_UNRELATED = /no relationship found between node/;
 
 export class StatusManager {
+  readonly #passing: readonly string[];
   readonly #dependencies: StatusManagerDependencies;
   readonly #entries = new Map<string, Entry>();
   readonly #tasks: TaskGroup;
@@ -56,6 +59,10 @@ export class StatusManager {
   #isShuttingDown = false;
 
   constructor(dependencies: StatusManagerDependencies) {
+    this.#passing = [
+      ...PASSING_CONDITIONS,
+      ...(dependencies.addOns?.podRules?.conditionTypes ?? []),
+    ];
     this.#dependencies = dependencies;
     // Every running write listens to this signal.
     setMaxListeners(0, this.#closing.signal);
@@ -80,7 +87,7 @@ export class StatusManager {
     this.#entries.set(uid, entry);
     if (entry.writing || this.#closing.signal.aborted) return;
     // If somebody else has changed the written status, it is written again.
-    const isThere = statusPatch(pod.status, status) === undefined;
+    const isThere = statusPatch(pod.status, status, this.#passing) === undefined;
     if (textOf(status) === entry.written && isThere) return;
     entry.written = undefined;
     entry.writing = true;
@@ -129,7 +136,7 @@ export class StatusManager {
     if (present.metadata.uid !== pod.metadata.uid) return; // A newer pod, which has its own worker.
     // A final phase never changes. A worker that has not seen it yet has only an older object.
     if (hasEnded(present) && present.status?.phase !== status.phase) return;
-    const change = statusPatch(present.status, status);
+    const change = statusPatch(present.status, status, this.#passing);
     if (change === undefined) return;
     const { resourceVersion } = present.metadata;
     const patch = { metadata: { resourceVersion }, status: change };
@@ -179,12 +186,15 @@ export class StatusManager {
  * Returns the merge patch from the current status to ours, or undefined if nothing differs.
  * Conditions and claims of other components are kept.
  */
-function statusPatch(present: PodStatus | undefined, own: PodStatus): unknown {
+function statusPatch(
+  present: PodStatus | undefined,
+  own: PodStatus,
+  passing: readonly string[],
+): unknown {
   const conditions = own.conditions ?? [];
   const foreign = (present?.conditions ?? []).filter(
     ({ type }) =>
-      !PASSING_CONDITIONS.includes(type) &&
-      !conditions.some((condition) => condition.type === type),
+      !passing.includes(type) && !conditions.some((condition) => condition.type === type),
   );
   // A controller and the scheduler report the pod's claims.
   const { resourceClaimStatuses: claims, extendedResourceClaimStatus } = present ?? {};

@@ -2,7 +2,6 @@
  * The interface for images: the CRI's ImageService. The agent decides when to pull an image and
  * with which credentials. The runtime stores the images and creates containers from them.
  */
-import type { HealthSettings } from "@sagong/api/extensions";
 import type { ImageStore } from "../../images/store/image-store.ts";
 
 export interface ImageService {
@@ -74,7 +73,12 @@ export interface RuntimeImage {
   readonly shell?: readonly string[];
 }
 
-export interface ImageHealthCheck extends HealthSettings {
+export interface ImageHealthCheck {
+  readonly intervalMs?: number | undefined;
+  readonly timeoutMs?: number | undefined;
+  readonly startPeriodMs?: number | undefined;
+  readonly startIntervalMs?: number | undefined;
+  readonly retries?: number | undefined;
   /** One of: `CMD` followed by arguments, `CMD-SHELL` followed by a command line, or `NONE`. */
   readonly test: readonly string[];
 }

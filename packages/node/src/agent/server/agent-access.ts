@@ -1,12 +1,11 @@
 /**
  * Decides who may use the agent's server. Admins may, and the API server counts as an admin. Users
  * that the API server authorizes also may, for example metrics scrapers (k8s.io/kubernetes
- * pkg/kubelet/server/auth.go). Other nodes may only read the images that `sagong deploy` has sent.
+ * pkg/kubelet/server/auth.go). Other nodes may only call the paths that add-ons open to them.
  */
 import type { IncomingMessage } from "node:http";
 import { ifFound, NODES } from "@sagong/api";
 import { isAdmin, nodeNameOf } from "@sagong/api/access";
-import { imageActionOf } from "@sagong/api/extensions";
 import type { ObjectClient } from "@sagong/client";
 import { DelegatedAccess, type DelegatedAccessDependencies } from "@sagong/client/controller";
 
@@ -27,10 +26,16 @@ const VERBS: Readonly<Record<string, string>> = { GET: "get", HEAD: "get" };
 
 export class AgentAccess {
   readonly #nodeName: string;
+  readonly #pathsForNodes: readonly string[];
   readonly #client: ObjectClient;
   readonly #delegated: DelegatedAccess;
 
-  constructor(nodeName: string, dependencies: DelegatedAccessDependencies) {
+  constructor(
+    nodeName: string,
+    dependencies: DelegatedAccessDependencies,
+    pathsForNodes: readonly string[] = [],
+  ) {
+    this.#pathsForNodes = pathsForNodes;
     this.#nodeName = nodeName;
     this.#client = dependencies.client;
     this.#delegated = new DelegatedAccess(dependencies);
@@ -45,8 +50,8 @@ export class AgentAccess {
     if (!user) return { code: 401, message: "Unauthorized" };
     if (isAdmin(user)) return undefined;
     const { pathname } = new URL(request.url ?? "/", "https://agent");
-    const isImageRead = !isStream && imageActionOf(pathname) === "read";
-    if (isImageRead && (await this.#isRegistered(nodeNameOf(user)))) return undefined;
+    const isForNodes = !isStream && this.#pathsForNodes.includes(pathname);
+    if (isForNodes && (await this.#isRegistered(nodeNameOf(user)))) return undefined;
     // A stream can change the container, so it needs the verb `create` whatever its HTTP method is.
     const verb = isStream ? "create" : (VERBS[request.method ?? ""] ?? "create");
     const [, first = ""] = pathname.split("/");

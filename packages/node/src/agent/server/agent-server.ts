@@ -13,14 +13,10 @@ import { POD_CHECK_PATH } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, HealthMetrics, type Logger, PROMETHEUS_TEXT } from "@sagong/base";
 import { trustIntermediateCas } from "@sagong/base/real";
-import {
-  BACKUPS_PATH,
-  type KubeletConfiguration,
-  type RunIdentity,
-  type StatsSummary,
-} from "@sagong/client/agent";
+import type { KubeletConfiguration, RunIdentity, StatsSummary } from "@sagong/client/agent";
 import { type FlagTexts, listen, type ListeningServer, ZPages } from "@sagong/client/controller";
 import { closeIfNotYetValid, UPGRADE_HEAD_BYTES_MAX } from "@sagong/rpc";
+import type { NodeService } from "../add-ons.ts";
 import type { PodRequest } from "../find-pod.ts";
 import { parseLogQuery, parseRunQuery } from "../logs/log-query.ts";
 import type { PodCheck } from "../pod-check/pod-check.ts";
@@ -47,12 +43,12 @@ export interface AgentServerDependencies {
   readonly streams: StreamServer;
   readonly access: Pick<AgentAccess, "refusalOf">;
   readonly drivers: Pick<DriverRelay, "handle">;
-  readonly serveImages?: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
+  /** By route. */
+  readonly addedServices?: ReadonlyMap<string, Pick<NodeService, "serve">>;
   /** Returns the pods that are on this node now. */
   readonly pods: () => readonly Pod[];
   readonly runningPods?: () => Promise<readonly Pod[]>;
   readonly podCheck?: Pick<PodCheck, "result">;
-  readonly serveBackups?: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
   readonly serveLogs?: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
   readonly stats: () => Promise<StatsSummary>;
   readonly pastUsage: (query: URLSearchParams) => object;
@@ -69,17 +65,15 @@ export interface AgentServerDependencies {
 }
 
 /**
- * All routes except streams. Each route includes the paths below it, and needs a row in
+ * All routes except streams and those of add-ons. Each route includes the paths below it, and needs a row in
  * docs/reference/operate/access.md.
  */
 export const AGENT_ROUTES: readonly string[] = [
-  "/backups",
   "/configz",
   "/containerLogs/NAMESPACE/POD/CONTAINER",
   "/csi/DRIVER/METHOD",
   "/flagz",
   "/healthz",
-  "/images/ACTION",
   "/logs",
   "/metrics",
   "/metrics/cadvisor",
@@ -95,7 +89,6 @@ export const AGENT_ROUTES: readonly string[] = [
   "/stats/usage",
   "/statusz",
 ];
-const NOT_FOUND = `404 page not found: this agent serves ${AGENT_ROUTES.slice(0, -1).join(", ")} and ${AGENT_ROUTES.at(-1)}`;
 
 export class AgentServer {
   readonly #server: Server;
@@ -178,7 +171,12 @@ export class AgentServer {
     const [, verb, namespace, pod, container] = url.pathname.split("/").map(decodeURIComponent);
     const isBelow = (route: string): boolean =>
       `${url.pathname}/`.startsWith(`${route.replace(/\/[A-Z].*/, "")}/`);
-    if (!AGENT_ROUTES.some(isBelow)) return sendText(response, 404, NOT_FOUND);
+    const { addedServices = new Map<string, never>() } = this.#dependencies;
+    for (const [route, service] of addedServices)
+      if (isBelow(route)) return service.serve(request, response);
+    const routes = [...AGENT_ROUTES, ...addedServices.keys()].toSorted();
+    const notFound = `404 page not found: this agent serves ${routes.slice(0, -1).join(", ")} and ${routes.at(-1)}`;
+    if (!AGENT_ROUTES.some(isBelow)) return sendText(response, 404, notFound);
     if (verb === "healthz") return sendText(response, 200, "ok");
     if (verb === "configz")
       return sendJson(response, { kubeletconfig: this.#dependencies.configuration() });
@@ -187,11 +185,8 @@ export class AgentServer {
       response.writeHead(200, { "content-type": page.type, ...page.headers }).end(page.body);
       return;
     }
-    const { podCheck, runningPods, serveImages, serveBackups, serveLogs } = this.#dependencies;
+    const { podCheck, runningPods, serveLogs } = this.#dependencies;
     if (verb === "logs" && serveLogs) return serveLogs(request, response);
-    if (verb === "images" && serveImages) return serveImages(request, response);
-    if (verb === BACKUPS_PATH && request.method === "POST" && serveBackups)
-      return serveBackups(request, response);
     if (verb === POD_CHECK_PATH && podCheck) {
       const isFresh = url.searchParams.get("fresh") === "true";
       return sendJson(response, await podCheck.result({ isFresh }));
@@ -211,10 +206,10 @@ export class AgentServer {
     if (verb === "pods") return sendPods(response, this.#dependencies.pods());
     if (verb === "runningpods" && runningPods) return sendPods(response, await runningPods());
     if (request.method !== "GET" || !namespace || !pod || !container)
-      return sendText(response, 404, NOT_FOUND);
+      return sendText(response, 404, notFound);
     const run = { namespace, uid: pod, containerId: container };
     if (verb === "runLogs") return this.#sendRunLog(response, run, url.searchParams);
-    if (verb !== "containerLogs") return sendText(response, 404, NOT_FOUND);
+    if (verb !== "containerLogs") return sendText(response, 404, notFound);
     await this.#sendLog(response, { namespace, pod, container }, url.searchParams);
   }
 

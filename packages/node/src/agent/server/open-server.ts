@@ -2,10 +2,8 @@
 import { join } from "node:path";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { NodeAgentDependencies, NodeAgentOptions } from "../agent-options.ts";
-import { serveBackups } from "../backups/serve-backups.ts";
 import type { AgentParts } from "../open-parts.ts";
 import type { PodCheck } from "../pod-check/pod-check.ts";
-import { serveImages } from "../sent-images/serve-images.ts";
 import { findPodListeners } from "../stats/pod-listeners.ts";
 import { DriverRelay } from "../storage/csi/driver-relay.ts";
 import { AgentAccess } from "./agent-access.ts";
@@ -27,20 +25,20 @@ export function openServer(
   { parts, pods, podCheck, ...dependencies }: ServerParts,
 ): Promise<AgentServer> {
   const { clock, logger, runtime } = dependencies;
-  const { stats, metrics, evictions, storage, backups, probeCounts } = parts;
+  const { stats, metrics, evictions, storage, addedServices, probeCounts } = parts;
+  const added = [...addedServices.values()];
+  const pathsForNodes = added.flatMap((one) => one.pathForNodes ?? []);
   return AgentServer.listen(
     { host, port, tls, flags },
     {
       clock,
       logger,
-      access: new AgentAccess(nodeName, dependencies),
+      access: new AgentAccess(nodeName, dependencies, pathsForNodes),
       drivers: new DriverRelay(storage.drivers),
-      serveImages: (request, response) =>
-        serveImages(request, response, { images: parts.sentImages, clock }),
+      addedServices,
       pods,
       runningPods: () => listRunningPods(runtime),
       podCheck,
-      serveBackups: (request, response) => serveBackups(request, response, { backups, clock }),
       serveLogs: (request, response) => serveLogFolder(request, response, join(dataDir, "logs")),
       stats: () => stats.summary(),
       pastUsage: (query) => stats.pastUsage(query),
@@ -50,13 +48,19 @@ export function openServer(
           containers: await runtime.listContainers(),
           sandboxes: await runtime.listPodSandboxes(),
           pods: (await stats.summary()).pods,
-        }) + backups.renderMetrics(),
+        }) + added.map((one) => one.renderMetrics?.() ?? "").join(""),
       cadvisorMetrics: () => stats.renderCadvisorMetrics(),
       probeMetrics: () => probeCounts.render(),
       findListeners: (request) => findPodListeners(request, { runtime, pods }),
       findLog: (request) => findContainerLog(request, { runtime, pods }),
       findRunLog: (run) => findRunLog(run, { runtime, kept: parts.keptLogs }),
-      streams: new StreamServer({ clock, logger, runtime, pods }),
+      streams: new StreamServer({
+        clock,
+        logger,
+        runtime,
+        pods,
+        rules: dependencies.addOns?.podRules,
+      }),
     },
   );
 }

@@ -76,7 +76,7 @@ export async function ensureImage(
 }
 
 /**
- * The pull policy does not apply to an image that `sagong deploy` has sent. Its digest never
+ * The pull policy does not apply to an image that was sent to a node. Its digest never
  * changes, no registry is asked, and its namespace decides who may use it.
  */
 async function ensureSentImage(

@@ -1,4 +1,4 @@
-/** Rules for the images that `sagong deploy` has sent: who may use them, and how long they stay. */
+/** Rules for the images that were sent to nodes: who may use them, and how long they stay. */
 import { isSentImage, parseSentImage, SENT_IMAGES_HOST } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { parseImageReference, storedName } from "../../../images/format/image-reference.ts";

@@ -6,7 +6,6 @@ const place = {
   hostname: "web-0",
   domain: undefined,
   podIps: ["10.244.1.2", "fd00:244:1::2"],
-  hostIp: "192.0.2.1",
   machineHosts: "127.0.0.1 localhost laptop",
 };
 const pod = (spec: object = {}): Pod => ({
@@ -33,9 +32,7 @@ it("appends hostAliases, even when starting from the machine's own hosts file", 
   );
 });
 
-it("resolves the host gateway's names to the node's address", () => {
-  const metadata = { annotations: { "sagong.dev/host-gateway": "host.docker.internal,my_host" } };
-  expect(names(hostsFile({ metadata }, place))).toContain(
-    "192.0.2.1\thost.docker.internal\tmy_host",
-  );
+it("adds the aliases of an add-on", () => {
+  const hostAliases = [{ ip: "192.0.2.1", hostnames: ["a", "b"] }];
+  expect(names(hostsFile(pod(), { ...place, hostAliases }))).toContain("192.0.2.1\ta\tb");
 });

@@ -2,16 +2,15 @@
  * Builds a pod's /etc/hosts (the kubelet's managedHostsFileContent) with the pod's own name and the
  * hostAliases of its spec.
  */
-import { HOST_GATEWAY, parseHostGateway } from "@sagong/api/extensions";
-import type { Pod } from "@sagong/api/gen/core-v1";
+import type { HostAlias, Pod } from "@sagong/api/gen/core-v1";
 
 export interface HostsFileInput {
   readonly hostname: string;
   /** `<subdomain>.<namespace>.svc.<cluster domain>`, if the spec sets a subdomain. */
   readonly domain: string | undefined;
   readonly podIps: readonly string[];
-  /** The node's address, for the names in the annotation `sagong.dev/host-gateway`. */
-  readonly hostIp: string;
+  /** Follow those of the spec. */
+  readonly hostAliases?: readonly HostAlias[] | undefined;
   /** The machine's own file. Pods on the machine's network start with its content. */
   readonly machineHosts: string;
 }
@@ -24,13 +23,11 @@ ff02::1\tip6-allnodes
 ff02::2\tip6-allrouters
 `;
 
-export function hostsFile({ metadata, spec }: Pod, place: HostsFileInput): string {
+export function hostsFile({ spec }: Pod, place: HostsFileInput): string {
   const base = spec?.hostNetwork
     ? `# Kubernetes-managed hosts file (host network).\n${place.machineHosts}`
     : `# Kubernetes-managed hosts file.\n${LOOPBACK}${podHostLines(place)}`;
-  const gateways = parseHostGateway(metadata.annotations?.[HOST_GATEWAY] ?? "");
-  const gateway = gateways.length > 0 ? [{ ip: place.hostIp, hostnames: gateways }] : [];
-  const aliases = [...(spec?.hostAliases ?? []), ...gateway].map(
+  const aliases = [...(spec?.hostAliases ?? []), ...(place.hostAliases ?? [])].map(
     ({ ip, hostnames = [] }) => `${ip}\t${hostnames.join("\t")}\n`,
   );
   if (aliases.length === 0) return base;

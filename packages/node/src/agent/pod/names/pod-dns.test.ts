@@ -19,12 +19,13 @@ describe("podDns", () => {
     const metadata = {
       namespace: "shop",
       uid: "u-1",
-      annotations: { "sagong.dev/names": "a=web" },
     };
-    expect(podDns({ metadata }, { cluster, machine }).config.searches).toEqual([
-      "u-1.peers.cluster.local",
-      ...OF_CLUSTER.searches,
-    ]);
+    expect(
+      podDns(
+        { metadata },
+        { cluster: { ...cluster, searches: ["u-1.peers.cluster.local"] }, machine },
+      ).config.searches,
+    ).toEqual(["u-1.peers.cluster.local", ...OF_CLUSTER.searches]);
   });
 
   it.each([

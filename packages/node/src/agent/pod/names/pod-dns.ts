@@ -2,7 +2,6 @@
  * Chooses a pod's DNS servers and search domains (the kubelet's GetPodDNS). They come from the
  * cluster, the machine, or the pod's spec. Pure.
  */
-import { NAMES, PEERS_SUBDOMAIN } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { DnsConfig } from "../../runtime/model/pod-sandbox.ts";
 
@@ -10,6 +9,8 @@ export interface ClusterDnsSettings {
   /** DNS servers of the cluster. If empty, pods use those of the machine. */
   readonly servers: readonly string[];
   readonly domain: string;
+  /** Search domains that come before those of the services. */
+  readonly searches?: readonly string[] | undefined;
 }
 
 export interface PodDns {
@@ -50,14 +51,10 @@ function baseDnsConfig(
     policy === "ClusterFirstWithHostNet" || (policy === "ClusterFirst" && !spec?.hostNetwork);
   if (!asksCluster || cluster.servers.length === 0) return machine;
   const services = `svc.${cluster.domain}`;
-  // This domain tells the cluster's DNS which pod is asking, even if a proxy hides the pod's
-  // address.
-  const hasPeers = metadata.annotations?.[NAMES] !== undefined;
-  const peers = hasPeers ? [`${metadata.uid}.${PEERS_SUBDOMAIN}.${cluster.domain}`] : [];
   return {
     servers: cluster.servers,
     searches: [
-      ...peers,
+      ...(cluster.searches ?? []),
       `${metadata.namespace}.${services}`,
       services,
       cluster.domain,

@@ -21,10 +21,14 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import type { FileOwner } from "@sagong/api/extensions";
 import { removeTreeSync } from "@sagong/base/real";
 import { makePublicFolder } from "../../folder-access.ts";
 import { applyFsGroup, groupMode } from "./fs-group.ts";
+
+export interface FileOwner {
+  readonly uid: number;
+  readonly gid: number;
+}
 
 export interface DataFile {
   readonly data: Buffer;

@@ -1,14 +1,12 @@
 /** Builds a container's mounts of its pod's volumes. */
 import { linkSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { COPY_FROM_IMAGE, parseCopyFromImage } from "@sagong/api/extensions";
 import type { Container, Volume, VolumeMount } from "@sagong/api/gen/core-v1";
 import { removeTreeSync } from "@sagong/base/real";
 import { makePublicFolder } from "../../folder-access.ts";
 import { openAnonymousVolume } from "../../runtime/anonymous-volume.ts";
 import type { Device, Mount } from "../../runtime/model/container-config.ts";
-import { readContainerAnnotation } from "../read-annotation.ts";
-import { anonymousVolumesFolder } from "./anonymous-volumes.ts";
+import type { ContainerSettings } from "../pod-rules.ts";
 import { isReadOnlyLink } from "./persistent-volume.ts";
 import { type MountSource, mountSource, volumeDir } from "./prepare-volumes.ts";
 import { hasSecrets, isInMemory } from "./secret-volume.ts";
@@ -26,10 +24,11 @@ export async function containerMounts(
   context: VolumeContext,
   /** Expands the variables in a `subPathExpr`. */
   expand: (text: string) => string,
+  { filledPaths, config }: ContainerSettings = {},
 ): Promise<readonly Mount[]> {
   const { name, volumeMounts = [] } = container;
-  const filled = pathsFilledFromImage(container, context);
-  const folder = context.isIsolated ? anonymousVolumesFolder(context.pod, container) : undefined;
+  const filled = new Set(filledPaths);
+  const folder = context.isIsolated ? config?.anonymousVolumesFolder : undefined;
   const mounts: Mount[] = [];
   for (const [i, mount] of volumeMounts.entries()) {
     const volume = volumeOf(context, mount.name);
@@ -53,23 +52,13 @@ export async function containerMounts(
   return mounts;
 }
 
-/**
- * Returns the mount paths where a new volume is filled with the image's files. Throws
- * `RuntimeError`.
- */
-function pathsFilledFromImage(container: Container, context: VolumeContext): ReadonlySet<string> {
-  const parse = (text: string): readonly string[] => {
-    const paths = parseCopyFromImage(text);
-    const writable = new Set(
-      (container.volumeMounts ?? [])
-        .filter(({ name }) => !isReadOnly(context, volumeOf(context, name)))
-        .map(({ mountPath }) => mountPath),
-    );
-    const other = paths.find((path) => !writable.has(path));
-    if (other === undefined) return paths;
-    throw new Error(`"${other}" is invalid, expected the mountPath of a writable volume`);
-  };
-  return new Set(readContainerAnnotation(context.pod, container, COPY_FROM_IMAGE, parse));
+/** Throws `VolumeError`. */
+export function writableMountPaths(
+  { volumeMounts = [] }: Container,
+  context: VolumeContext,
+): ReadonlySet<string> {
+  const writable = volumeMounts.filter(({ name }) => !isReadOnly(context, volumeOf(context, name)));
+  return new Set(writable.map(({ mountPath }) => mountPath));
 }
 
 interface SubPathOptions {

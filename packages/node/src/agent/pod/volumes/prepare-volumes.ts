@@ -154,7 +154,7 @@ async function prepare(context: VolumeContext, volume: Volume): Promise<void> {
   const files = await dataFiles(context, volume);
   const readers = group?.group ?? (context.hasPodUser ? podGroup : undefined);
   if (files && hasSecrets(volume)) await mountTmpfs(context, dir);
-  if (files) return writeDataFolder(dir, files, readers, volumeOwner(pod, name));
+  if (files) return writeDataFolder(dir, files, readers, volumeOwner(context, name));
   const type = Object.keys(volume).find((key) => key !== "name") ?? "none";
   throw new VolumeError(
     `volume "${volume.name}" has type ${type}: this node has emptyDir, hostPath, persistentVolumeClaim, ephemeral, csi, nfs, image, configMap, secret, downwardAPI and projected`,

@@ -1,21 +1,16 @@
 /** Decides who owns the files of config maps, secrets and tokens. */
-import { type FileOwner, parseVolumeOwners, VOLUME_OWNERS } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { errorText } from "@sagong/base";
 import { hasId, readIdMaps } from "@sagong/base/real";
-import { VolumeError } from "./volume-context.ts";
-
-/** Caches the result, so that each version of a pod is parsed once rather than once per volume. */
-const PARSED = new WeakMap<Pod, ReadonlyMap<string, FileOwner> | undefined>();
+import type { FileOwner } from "./atomic-writer.ts";
+import type { VolumeContext } from "./volume-context.ts";
 
 /**
- * Returns the owner from the pod's annotation, or undefined if the agent remains the owner. If the
+ * Returns the owner that an add-on's rules give, or undefined if the agent remains the owner. If the
  * agent cannot assign an id to a file, it uses its own id instead, because no container can run
  * with the requested id either. Throws `VolumeError`.
  */
-export function volumeOwner(pod: Pod, volume: string): FileOwner | undefined {
-  if (!PARSED.has(pod)) PARSED.set(pod, readOwners(pod));
-  const owner = PARSED.get(pod)?.get(volume);
+export function volumeOwner({ pod, node }: VolumeContext, volume: string): FileOwner | undefined {
+  const owner = node.rules?.fileOwnerOf(pod, volume);
   if (!owner || process.geteuid?.() !== 0) return undefined;
   const ids = readIdMaps();
   if (!ids) return owner;
@@ -37,20 +32,4 @@ export function tokenOwner({ spec }: Pod): number | undefined {
   if (uid === undefined || others.length > 0 || process.geteuid?.() !== 0) return undefined;
   const ids = readIdMaps();
   return !ids || hasId(ids.users, uid) ? uid : undefined;
-}
-
-function readOwners({ metadata, spec }: Pod): ReadonlyMap<string, FileOwner> | undefined {
-  const text = metadata.annotations?.[VOLUME_OWNERS];
-  if (text === undefined) return undefined;
-  const known = new Set(
-    (spec?.volumes ?? []).flatMap((one) => ((one.secret ?? one.configMap) ? one.name : [])),
-  );
-  try {
-    const owners = parseVolumeOwners(text);
-    const other = [...owners.keys()].find((name) => !known.has(name));
-    if (other === undefined) return owners;
-    throw new Error(`"${other}" is invalid, expected the name of a secret or configMap volume`);
-  } catch (cause) {
-    throw new VolumeError(`annotation ${VOLUME_OWNERS}: ${errorText(cause)}`, { cause });
-  }
 }

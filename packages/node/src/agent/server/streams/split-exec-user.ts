@@ -1,5 +1,5 @@
-import { EXEC_AS, restartPolicyOf } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
+import type { PodRules } from "../../pod/pod-rules.ts";
 import type { ExecRequest } from "../../runtime/model/container-streams.ts";
 import { UpgradeError } from "./upgrade.ts";
 
@@ -11,11 +11,11 @@ export function splitExecUser(
   words: readonly string[],
   pod: Pod,
   container: Container | undefined,
+  rules: PodRules | undefined,
 ): Pick<ExecRequest, "command" | "user"> {
   const [first = "", ...command] = words;
-  if (!first.startsWith(EXEC_AS) || command.length === 0) return { command: words };
-  if (!restartPolicyOf(pod))
-    throw new UpgradeError(403, "--user expects the container of a Compose service");
+  const user = command.length > 0 ? rules?.execUserOf(pod, first) : undefined;
+  if (user === undefined) return { command: words };
   const isFixed = [pod.spec?.securityContext, container?.securityContext].some(
     (one) => one?.runAsNonRoot || (one?.runAsUser ?? one?.runAsGroup) !== undefined,
   );
@@ -24,5 +24,5 @@ export function splitExecUser(
       403,
       "--user cannot override a numeric user or group of the service, or runAsNonRoot",
     );
-  return { command, user: first.slice(EXEC_AS.length) };
+  return { command, user };
 }

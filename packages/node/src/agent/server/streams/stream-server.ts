@@ -15,6 +15,7 @@ import { type Clock, errorText, type Logger } from "@sagong/base";
 import { waitUntilClosed } from "@sagong/base/real";
 import type { RequestedStreams } from "@sagong/client/streaming";
 import { findPod, type PodLookup, type PodRequest } from "../../find-pod.ts";
+import type { PodRules } from "../../pod/pod-rules.ts";
 import type { ContainerState } from "../../runtime/model/container-state.ts";
 import type { PodSandbox } from "../../runtime/model/pod-sandbox.ts";
 import { attachAsProcess } from "./attach-as-process.ts";
@@ -27,6 +28,7 @@ import { refuse, UpgradeError, type UpgradeRequest } from "./upgrade.ts";
 export interface StreamServerDependencies extends PodLookup {
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly rules?: PodRules | undefined;
 }
 
 /**
@@ -108,7 +110,7 @@ export class StreamServer {
     const { pod, sandbox } = await this.#findRunningPod(target);
     const { id, sandboxId } = await this.#findContainer(sandbox, target);
     const container = allContainers(pod).find(({ name }) => name === target.container);
-    const request = splitExecUser(command, pod, container);
+    const request = splitExecUser(command, pod, container, this.#dependencies.rules);
     await this.#runSession(sandboxId, async () => {
       const streams = await openCommandStreams(upgrade, wanted, clock);
       const { stdin, tty } = wanted;

@@ -1,6 +1,7 @@
 import type { SentImageCause } from "@sagong/api/extensions";
 import { errorText, hasCode } from "@sagong/base";
-import { DiskFullError, ImageError, type ImageErrorReason } from "../../images/image-error.ts";
+import { DiskFullError, type ImageErrorReason } from "@sagong/node/for-add-ons";
+import { ImageError } from "@sagong/node/images";
 
 /** An error whose cause `sagong why` explains. */
 export class SentImageError extends ImageError {

@@ -20,14 +20,15 @@ import type { Namespace } from "@sagong/api/gen/core-v1";
 import type { Clock, Random } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { NodeClient } from "@sagong/client/agent";
-import { hostPlatform, platformText } from "../../images/format/platform.ts";
-import { ImageError, NoConnectionError } from "../../images/image-error.ts";
-import type { ImageSource } from "../../images/pull/image-source.ts";
-import { pullFromSource } from "../../images/pull/pull-image.ts";
-import type { ImageStore } from "../../images/store/image-store.ts";
-import { requireSpace } from "../../images/store/require-space.ts";
-import type { LocalImages } from "../runtime/image-service.ts";
-import type { ContainerRuntime } from "../runtime/runtime.ts";
+import {
+  type ImageSource,
+  type LocalImages,
+  NoConnectionError,
+  pullFromSource,
+  requireSpace,
+} from "@sagong/node/for-add-ons";
+import { hostPlatform, ImageError, type ImageStore, platformText } from "@sagong/node/images";
+import type { ContainerRuntime } from "@sagong/node/runtime";
 import { failureText, SentImageError } from "./failure-text.ts";
 import { findHolders } from "./find-holders.ts";
 import { type BlobUpload, receiveBlob } from "./receive-blob.ts";
@@ -37,10 +38,12 @@ export interface SentImagesDependencies {
   readonly runtime: Pick<ContainerRuntime, "images" | "handlers">;
   readonly clock: Clock;
   readonly random: Random;
+  /** Stops all downloads. The next agent resumes them. */
+  readonly signal: AbortSignal;
   /** Returns this node's current client certificate, for requests to other nodes. */
   readonly readNodeClient: () => NodeClient;
   /** Called when a sender or a pod asks for an image, which the node may have already. */
-  readonly onWanted: (image: string) => void;
+  readonly onImageWanted: (image: string) => void;
 }
 
 interface RunningUpload {
@@ -55,7 +58,6 @@ export class SentImages {
   readonly #nodeName: string;
   readonly #dependencies: SentImagesDependencies;
   readonly #uploads = new Set<RunningUpload>();
-  readonly #closing = new AbortController();
 
   constructor(nodeName: string, dependencies: SentImagesDependencies) {
     this.#nodeName = nodeName;
@@ -64,7 +66,7 @@ export class SentImages {
 
   /** Returns the blobs that the node lacks. Rejects if the disk has no room for them. */
   async findMissing(image: string, blobs: readonly SentBlob[]): Promise<readonly MissingBlob[]> {
-    this.#dependencies.onWanted(image);
+    this.#dependencies.onImageWanted(image);
     const store = await this.#local.openStore();
     await this.#endUploads(image);
     const missing: MissingBlob[] = [];
@@ -100,7 +102,7 @@ export class SentImages {
 
   /** Makes the image ready for containers. Asks the other nodes if this node does not have it. */
   async fetch(image: string): Promise<void> {
-    this.#dependencies.onWanted(image);
+    this.#dependencies.onImageWanted(image);
     const local = this.#local;
     const store = await local.openStore();
     if (!(await store.find(image))) await this.#pullFromNodes(store, image);
@@ -134,15 +136,9 @@ export class SentImages {
   ): Promise<boolean> {
     const sent = parseSentImage(image);
     if (!sent) return false;
-    const { client } = this.#dependencies;
-    const { signal } = this.#closing;
+    const { client, signal } = this.#dependencies;
     const namespace = await ifFound(client.get(NAMESPACES, { name: sent.namespace }, { signal }));
     return namespace !== undefined && question(sent.digest, namespace);
-  }
-
-  /** Stops all downloads. The next agent resumes them. */
-  close(): void {
-    this.#closing.abort(new Error("closed"));
   }
 
   get #local(): LocalImages {
@@ -166,7 +162,7 @@ export class SentImages {
   async #pullFromNodes(store: ImageStore, image: string): Promise<void> {
     const failures: string[] = [];
     let cause: SentImageCause = "NoHolder";
-    const search = { ...this.#dependencies, self: this.#nodeName, signal: this.#closing.signal };
+    const search = { ...this.#dependencies, self: this.#nodeName };
     for await (const answer of findHolders(image, search)) {
       try {
         if ("error" in answer) throw answer.error;
@@ -184,7 +180,7 @@ export class SentImages {
   }
 
   async #pull(store: ImageStore, image: string, source: ImageSource): Promise<void> {
-    const { signal } = this.#closing;
+    const { signal } = this.#dependencies;
     await pullFromSource(store, image, { source, signal }, this.#dependencies);
   }
 }

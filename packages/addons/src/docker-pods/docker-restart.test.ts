@@ -5,17 +5,14 @@ import {
   serviceStateText,
 } from "@sagong/api/extensions";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
+import type { ContainerState } from "@sagong/node/runtime";
 import { describe, expect, it } from "vitest";
-import type { ContainerState } from "../runtime/model/container-state.ts";
-import {
-  dockerDelayMs,
-  dockerRestartAnnotations,
-  findInterruptedContainers,
-} from "./docker-restart.ts";
-import type { NodeContext } from "./node-context.ts";
-import { planPod } from "./plan-pod-actions.ts";
-import { podStatus } from "./pod-status.ts";
-import { observePod } from "./testing/observe-pod.ts";
+import { findInterruptedContainers } from "../../../node/src/agent/pod/interrupted-containers.ts";
+import type { NodeContext } from "../../../node/src/agent/pod/node-context.ts";
+import { planPod } from "../../../node/src/agent/pod/plan-pod-actions.ts";
+import { podStatus } from "../../../node/src/agent/pod/pod-status.ts";
+import { observePod as observe } from "../../../node/src/agent/pod/testing/observe-pod.ts";
+import { dockerDelayMs, dockerRestartAnnotations, dockerRestartsOf } from "./docker-restart.ts";
 
 const container = { name: "c", image: "i" };
 const node = { bootId: "first" } as NodeContext;
@@ -24,6 +21,8 @@ const podWith = (policy: string, status: PodStatus = {}): Pod => ({
   spec: { containers: [container] },
   status,
 });
+const observePod: typeof observe = (pod, more) =>
+  observe(pod, { restarts: dockerRestartsOf(pod), ...more });
 
 function exitedAttempt(
   pod: Pod,

@@ -1,7 +1,7 @@
 /** Reads the annotations that change how a pod's containers are created. Pure. */
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
-import { RuntimeError } from "../runtime/runtime.ts";
+import { RuntimeError } from "@sagong/node/runtime";
 
 /**
  * Parses an annotation that applies to the pod's first container. Returns undefined if the

@@ -10,10 +10,14 @@ import {
   parseHealthCheck,
 } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import type { ImageHealthCheck, RuntimeImage } from "../../runtime/image-service.ts";
-import type { ContainerState } from "../../runtime/model/container-state.ts";
-import { readContainerAnnotation } from "../read-annotation.ts";
-import { type Outcome, probeCommand } from "./run-probe.ts";
+import {
+  type ImageHealthCheck,
+  type Outcome,
+  probeCommand,
+  type RuntimeImage,
+} from "@sagong/node/for-add-ons";
+import type { ContainerState } from "@sagong/node/runtime";
+import { readContainerAnnotation } from "./read-annotation.ts";
 
 /** The complete check, stored with the container for the next agent. */
 const CHECK_ANNOTATION = "sagong.dev/complete-health-check";

@@ -1,11 +1,15 @@
 /** Tests how a user name in the pod's annotations becomes the ids that a runtime uses. */
 import type { Container, Pod, PodSecurityContext } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { chooseUser } from "../runtime/cri/choose-user.ts";
-import type { ContainerConfig, ContainerUser } from "../runtime/model/container-config.ts";
-import { imageUser } from "../runtime/oci/spec/image-user.ts";
-import { refuseUserNames } from "../runtime/process/process-user.ts";
-import { containerUser } from "./security-context.ts";
+import { containerUser } from "../../../node/src/agent/pod/security-context.ts";
+import { chooseUser } from "../../../node/src/agent/runtime/cri/choose-user.ts";
+import type {
+  ContainerConfig,
+  ContainerUser,
+} from "../../../node/src/agent/runtime/model/container-config.ts";
+import { imageUser } from "../../../node/src/agent/runtime/oci/spec/image-user.ts";
+import { refuseUserNames } from "../../../node/src/agent/runtime/process/process-user.ts";
+import { dockerIsolationOf } from "./container-settings.ts";
 
 const FILES = {
   passwd: "root:x:0:0::/root:\nweb:x:101:102::/home/web:\n",
@@ -22,7 +26,7 @@ function podWith(user: string, securityContext: PodSecurityContext = {}, groups?
 }
 
 const userOf = (...given: Parameters<typeof podWith>): ContainerUser | undefined =>
-  containerUser(podWith(...given), MAIN);
+  containerUser(podWith(...given), MAIN, dockerIsolationOf(podWith(...given), MAIN));
 
 describe("the annotation sagong.dev/user", () => {
   it.each([
@@ -48,7 +52,7 @@ describe("the annotation sagong.dev/user", () => {
     expect(imageUser("", userOf("root", { runAsUser: 101 }), FILES).uid).toBe(101);
     expect(() => userOf("0", { runAsNonRoot: true })).toThrow("breaks non-root policy");
     expect(userOf("root", { runAsNonRoot: true })?.nonRoot).toBe(true);
-    expect(containerUser(podWith("web"), { name: "other" })).toBeUndefined();
+    expect(dockerIsolationOf(podWith("web"), { name: "other" }).runAs).toBeUndefined();
   });
 
   it("refuses an invalid value", () => {

@@ -2,9 +2,10 @@
 import { GROUP_ADD, VOLUME_OWNERS } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
-import { imageUser } from "../runtime/oci/spec/image-user.ts";
-import { containerUser } from "./security-context.ts";
-import { volumeOwner } from "./volumes/volume-owner.ts";
+import { containerUser } from "../../../node/src/agent/pod/security-context.ts";
+import { imageUser } from "../../../node/src/agent/runtime/oci/spec/image-user.ts";
+import { dockerIsolationOf } from "./container-settings.ts";
+import { fileOwnerOf } from "./file-owner.ts";
 
 const NAMES = Array.from({ length: 20_000 }, (_, at) => `n${at}`);
 
@@ -15,7 +16,11 @@ it("finds many groups in the long group file of an image", () => {
     spec: { containers: [container] },
   };
   const group = [...NAMES, "n0"].map((name, at) => `${name}:x:${at}:`).join("\n");
-  const { groups } = imageUser("", containerUser(pod, container), { passwd: "", group });
+  const { groups } = imageUser(
+    "",
+    containerUser(pod, container, dockerIsolationOf(pod, container)),
+    { passwd: "", group },
+  );
   expect(groups).toEqual([...NAMES.keys()]);
 });
 
@@ -24,7 +29,6 @@ it("finds the owner among many volumes", () => {
     metadata: { annotations: { [VOLUME_OWNERS]: NAMES.map(() => "n0=0:0").join(",") } },
     spec: { containers: [], volumes: NAMES.map((name) => ({ name, secret: {} })) },
   };
-  const owner = process.geteuid?.() === 0 ? { uid: 0, gid: 0 } : undefined;
-  const [first, ...others] = NAMES.map((name) => volumeOwner(pod, name));
-  expect([first, new Set(others)]).toEqual([owner, new Set([undefined])]);
+  const [first, ...others] = NAMES.map((name) => fileOwnerOf(pod, name));
+  expect([first, new Set(others)]).toEqual([{ uid: 0, gid: 0 }, new Set([undefined])]);
 });

@@ -12,8 +12,8 @@ import {
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { isLoopback } from "@sagong/api/meta";
 import { type Clock, errorText, hostAndPort, type Timer } from "@sagong/base";
-import type { Listener } from "../../runtime/model/port-holders.ts";
-import { readContainerAnnotation } from "../read-annotation.ts";
+import type { Listener } from "@sagong/node/for-add-ons";
+import { readContainerAnnotation } from "./read-annotation.ts";
 
 export interface PortWaitDependencies {
   readonly clock: Clock;

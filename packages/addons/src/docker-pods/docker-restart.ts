@@ -12,10 +12,13 @@ import {
   STOP_REQUEST,
 } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import type { ContainerState } from "../runtime/model/container-state.ts";
-import { RuntimeError } from "../runtime/runtime.ts";
-import type { NodeContext } from "./node-context.ts";
-import { BACKOFF_ANNOTATION } from "./restart-backoff.ts";
+import {
+  BACKOFF_ANNOTATION,
+  BOOT_ANNOTATION,
+  type NodeContext,
+  type PodRestarts,
+} from "@sagong/node/for-add-ons";
+import { type ContainerState, RuntimeError } from "@sagong/node/runtime";
 
 /**
  * Number of consecutive restarts caused by the container's own exit. A start for any other reason
@@ -24,8 +27,6 @@ import { BACKOFF_ANNOTATION } from "./restart-backoff.ts";
 const RETRIES_ANNOTATION = "sagong.dev/retries";
 /** Number of extra restarts after a failure, on top of those that the container's policy allows. */
 const SPARE_ANNOTATION = "sagong.dev/spare-retries";
-/** Identifies the machine boot during which the container was created. */
-const BOOT_ANNOTATION = "sagong.dev/boot-id";
 
 const DELAY_MS_MIN = 100;
 const DELAY_MS_MAX = 60_000;
@@ -38,11 +39,20 @@ const RESET_AFTER_MS = 10_000;
 const SPARE_RETRIES = 12;
 /** A container that runs this long has recovered, and loses its spare retries. */
 const RECOVERED_AFTER_MS = 60_000;
-/**
- * Exit codes after SIGKILL and SIGTERM. Runtimes also report the SIGKILL code if they have lost the
- * real code.
- */
-const SIGNAL_CODES: readonly (number | undefined)[] = [137, 143];
+
+export function dockerRestartsOf(pod: Pod): PodRestarts | undefined {
+  const policy = restartPolicyOf(pod);
+  if (!policy) return undefined;
+  return {
+    // If the pod reached a final phase, its controller would replace it and the program would run again.
+    staysRunning: (pod.spec?.restartPolicy ?? "Always") === "Always",
+    request: runRequestOf(pod),
+    covers: (container) => dockerPolicyOf(pod, container) !== undefined,
+    openRequest: (container, current) => openRequestOf(pod, container, current),
+    shouldRestart: (ended) => dockerPolicyRestarts(policy, ended),
+    delayMs: dockerDelayMs,
+  };
+}
 
 /**
  * Returns undefined if Kubernetes' restart rules apply. They always apply to init containers and to
@@ -54,18 +64,10 @@ export function dockerPolicyOf(pod: Pod, container: Container): RestartPolicy | 
 }
 
 /**
- * Whether the pod stays in phase Running after its containers have ended permanently. If the pod
- * reached a final phase, its controller would replace it and the program would run again.
- */
-export function staysRunningAfterExit(pod: Pod): boolean {
-  return restartPolicyOf(pod) !== undefined && (pod.spec?.restartPolicy ?? "Always") === "Always";
-}
-
-/**
  * Returns what the pod's `sagong.dev/run-request` demands of a container's current attempt. Each
  * attempt records the request under which it started, so a restart happens only once.
  */
-export function openRequestOf(
+function openRequestOf(
   pod: Pod,
   container: Container,
   current: Pick<ContainerState, "annotations"> | undefined,
@@ -76,7 +78,7 @@ export function openRequestOf(
   return isNew ? "restart" : undefined;
 }
 
-export function dockerPolicyRestarts(
+function dockerPolicyRestarts(
   { when, retries = Infinity }: RestartPolicy,
   ended: ContainerState,
 ): boolean {
@@ -120,38 +122,6 @@ export function dockerRestartAnnotations(
     [RETRIES_ANNOTATION]: String(last && spare === 0 ? retriesOf(last) + 1 : 0),
     [BOOT_ANNOTATION]: node.bootId ?? "",
   };
-}
-
-/**
- * Returns the ids of containers that were stopped together with their node. These containers
- * restart under every policy of Docker, so that an app comes back after a reboot. If the pod's status already
- * shows a container's exit, the container exited by itself. `watchedSinceMs` is when this agent
- * started watching the pod.
- */
-export function findInterruptedContainers(
-  containers: readonly ContainerState[],
-  {
-    pod,
-    node,
-    watchedSinceMs,
-  }: { readonly pod: Pod; readonly node: NodeContext; readonly watchedSinceMs: number },
-): ReadonlySet<string> {
-  const { bootId = "", stoppedContainers } = node;
-  const isReported = (id: string): boolean =>
-    (pod.status?.containerStatuses ?? []).some(
-      ({ state, containerID }) => state?.terminated && containerID?.endsWith(`://${id}`),
-    );
-  const found = containers.filter(
-    ({ id, phase, annotations, exitCode, reason, finishedAtMs = 0 }) => {
-      const boot = annotations[BOOT_ANNOTATION];
-      if (phase !== "exited" || isReported(id)) return false;
-      if (stoppedContainers?.has(id)) return true;
-      if (boot === undefined) return false;
-      const isKilled = SIGNAL_CODES.includes(exitCode) && reason !== "OOMKilled";
-      return boot !== bootId || (isKilled && finishedAtMs <= watchedSinceMs);
-    },
-  );
-  return new Set(found.map(({ id }) => id));
 }
 
 function retriesOf({ annotations }: ContainerState): number {

@@ -2,10 +2,9 @@ import { type Health, HEALTH_CHECK, HEALTH_DEFAULTS } from "@sagong/api/extensio
 import type { Pod, Probe } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
 import { advanceClock } from "@sagong/insight/fork";
+import type { ContainerRuntime, ContainerState } from "@sagong/node/runtime";
 import { describe, expect, it } from "vitest";
-import type { ContainerState } from "../../runtime/model/container-state.ts";
-import { imageHealthCheck } from "../../runtime/oci/images/image-health-check.ts";
-import type { ContainerRuntime } from "../../runtime/runtime.ts";
+import { imageHealthCheck } from "../../../node/src/agent/runtime/oci/images/image-health-check.ts";
 import { healthAnnotations, type HealthCheck, healthCheckOf } from "./health-check.ts";
 import { HealthMonitor } from "./health-monitor.ts";
 

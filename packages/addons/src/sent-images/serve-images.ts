@@ -15,8 +15,8 @@ import {
 } from "@sagong/api/extensions";
 import { type Clock, isRecord, limitJsonDepth, type Timer } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
-import { checkDigest } from "../../images/format/digest.ts";
-import { ImageError, type ImageErrorReason } from "../../images/image-error.ts";
+import { checkDigest, type ImageErrorReason } from "@sagong/node/for-add-ons";
+import { ImageError } from "@sagong/node/images";
 import { failureText, isDiskFull } from "./failure-text.ts";
 import type { SentImages } from "./sent-images.ts";
 

@@ -6,11 +6,14 @@ import type { IncomingMessage } from "node:http";
 import { imageActionPath } from "@sagong/api/extensions";
 import { type Clock, errorText } from "@sagong/base";
 import { type AgentAddress, type NodeClient, requestAgent } from "@sagong/client/agent";
-import { MANIFEST_BYTES_MAX } from "../../images/format/manifest.ts";
-import { ImageError, NoConnectionError } from "../../images/image-error.ts";
-import type { ImageSource } from "../../images/pull/image-source.ts";
-import { readResponseBody } from "../../images/registry-client/http-client.ts";
-import type { FoundBlob } from "../../images/registry-client/registry-client.ts";
+import {
+  type FoundBlob,
+  type ImageSource,
+  MANIFEST_BYTES_MAX,
+  NoConnectionError,
+  readResponseBody,
+} from "@sagong/node/for-add-ons";
+import { ImageError } from "@sagong/node/images";
 
 export interface NodeSourceDependencies {
   readonly clock: Clock;

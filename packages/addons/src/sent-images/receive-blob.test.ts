@@ -4,9 +4,8 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { realClock } from "@sagong/base/real";
+import { digestOf, ImageStore } from "@sagong/node/images";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { digestOf } from "../../images/format/digest.ts";
-import { ImageStore } from "../../images/store/image-store.ts";
 import { receiveBlob } from "./receive-blob.ts";
 
 const clock = realClock();

@@ -5,7 +5,7 @@ import type { Node } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
 import type { ObjectClient } from "@sagong/client";
 import { type AgentAddress, agentAddress } from "@sagong/client/agent";
-import type { ImageSource } from "../../images/pull/image-source.ts";
+import type { ImageSource } from "@sagong/node/for-add-ons";
 import { NodeSource, type NodeSourceDependencies } from "./node-source.ts";
 
 export interface HolderSearch extends NodeSourceDependencies {

@@ -2,7 +2,7 @@ import { parseWaitForPort } from "@sagong/api/extensions";
 import { VirtualClock } from "@sagong/base";
 import { advanceClock } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
-import type { Listener } from "../../runtime/model/port-holders.ts";
+import type { Listener } from "../../../node/src/agent/runtime/model/port-holders.ts";
 import { PortWait, portWaitAnnotations } from "./port-wait.ts";
 
 function startWait(text: string) {

@@ -8,14 +8,14 @@
  */
 import { type Health, HEALTH_DEFAULTS } from "@sagong/api/extensions";
 import type { Clock, Timer } from "@sagong/base";
-import type { ContainerRuntime } from "../../runtime/runtime.ts";
+import { type Outcome, runCheckCommand } from "@sagong/node/for-add-ons";
+import type { ContainerRuntime } from "@sagong/node/runtime";
 import {
   applyOutcome,
   checkDelayMs,
   type HealthCheck,
   type HealthProgress,
 } from "./health-check.ts";
-import { type Outcome, runCheckCommand } from "./run-probe.ts";
 
 export interface HealthTarget {
   readonly check: HealthCheck;

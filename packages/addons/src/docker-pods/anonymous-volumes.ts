@@ -2,7 +2,7 @@
 import { allContainers } from "@sagong/api";
 import { ANONYMOUS_VOLUMES } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { readContainerAnnotation } from "../read-annotation.ts";
+import { readContainerAnnotation } from "./read-annotation.ts";
 
 /**
  * Returns the machine's folder for the container's anonymous volumes, or undefined. Throws

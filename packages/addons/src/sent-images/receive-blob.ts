@@ -6,9 +6,8 @@ import { type Readable, pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
 import type { MissingBlob } from "@sagong/api/extensions";
 import { type Clock, errorText } from "@sagong/base";
-import { ImageError } from "../../images/image-error.ts";
-import type { ImageStore } from "../../images/store/image-store.ts";
-import type { IncomingBlob } from "../../images/store/incoming-blob.ts";
+import type { IncomingBlob } from "@sagong/node/for-add-ons";
+import { ImageError, type ImageStore } from "@sagong/node/images";
 
 export interface BlobUpload extends MissingBlob {
   /** The content from `offset` on. */
