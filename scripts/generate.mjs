@@ -6,6 +6,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
+import { cacheCompiledCode } from "./lib/prepare.mjs";
 import { descriptorModules } from "./generate/descriptors.mjs";
 import { kubernetesTypes } from "./generate/kubernetes-types.mjs";
 import { protoModules } from "./generate/proto.mjs";
@@ -14,6 +15,7 @@ import { versionModule } from "./generate/version.mjs";
 const root = fileURLToPath(new URL("..", import.meta.url));
 const check = process.argv.includes("--check");
 
+cacheCompiledCode();
 let stale = 0;
 write(versionModule());
 write(new Map([...protoModules(), ...descriptorModules(), ...kubernetesTypes()]));

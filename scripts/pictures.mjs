@@ -20,7 +20,7 @@ const { flags } = readCommandLine(HELP, {
   "no-build": { type: "boolean" },
 });
 if (!flags["no-build"]) prepare();
-// Imported after the build, which creates the modules that they need.
+// Imported after the installation, which links the packages.
 const { Camera } = await import("./pictures/camera.mjs");
 const { DemoCluster } = await import("./pictures/demo-cluster.mjs");
 

@@ -5,7 +5,6 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { promisify } from "node:util";
-import { bundleProgram } from "../build/bundled-program.mjs";
 import { readCommandLine } from "../lib/command-line.mjs";
 import { prepare, root } from "../lib/prepare.mjs";
 import { writeJson } from "../lib/write-json.mjs";
@@ -32,8 +31,7 @@ const { flags } = readCommandLine(HELP, {
   "no-build": { type: "boolean" },
 });
 if (!flags["no-build"]) prepare();
-await bundleProgram();
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { realClock } = await import("@sagong/base/real");
 const { connectAsAdmin } =
   await import("../../packages/orchestrator/src/layout/write-kubeconfigs.ts");

@@ -51,16 +51,13 @@ if (flags.json !== undefined && flags["kube-apiserver"] === undefined) {
 }
 if (!flags["no-build"]) prepare();
 if (flags["kube-apiserver"] !== undefined) {
-  // The comparison measures the bundled program, because users install that one.
-  const { bundleProgram } = await import("../build/bundled-program.mjs");
-  if (!flags["no-build"]) await bundleProgram();
   const { compareWithKubeApiServer } = await import("./api/beside-kube-apiserver.mjs");
   const { "kube-apiserver": binary, "warm-up": warmUp, etcd, node, rounds, pods } = flags;
   const { json, before } = flags;
   await compareWithKubeApiServer({ binary, etcd, node, rounds, pods, warmUp, json, before });
   process.exit(0);
 }
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { BenchmarkServer } = await import("./api/api-server.mjs");
 const { ApiClient } = await import("./api/api-client.mjs");
 const loads = await import("./api/api-loads.mjs");

@@ -22,7 +22,7 @@ const { flags } = readCommandLine(HELP, {
   "no-build": { type: "boolean" },
 });
 if (!flags["no-build"]) prepare();
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { realClock } = await import("@sagong/base/real");
 const { Compare, CompareResult, createEtcdClient } = await import("@sagong/kv/client");
 const { DeleteRangeRequest, PutRequest } = await import("@sagong/kv/testing");

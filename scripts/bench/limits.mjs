@@ -28,7 +28,7 @@ const { flags } = readCommandLine(HELP, {
   "no-build": { type: "boolean" },
 });
 if (!flags["no-build"]) prepare();
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { ProbedServer } = await import("./limits/probed-server.mjs");
 const { prepareRows, ROWS, runRow } = await import("./limits/run-rows.mjs");
 

@@ -63,7 +63,7 @@ if (process.env[INSIDE] !== "inside") {
   process.exit(status ?? 1);
 }
 
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { MODES, NetworkBench } = await import("./network/network-bench.mjs");
 const { measureChurn: churn } = await import("./network/churn.mjs");
 const { createServices: fill, measureScale } = await import("./network/scale.mjs");

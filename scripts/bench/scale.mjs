@@ -2,7 +2,6 @@
 /** `npm run bench -- scale`: a cluster of `sagong start` with many nodes and pods, alone or beside the original. */
 import { spawnSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
-import { bundleProgram } from "../build/bundled-program.mjs";
 import { exitWithUsageError, readCommandLine } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
 import { programIn } from "./scale/program-in.mjs";
@@ -63,9 +62,7 @@ for (const name of ["kube-apiserver", "kube-controller-manager", "kube-scheduler
 if (flags.original !== undefined && spawnSync(flags.etcd, ["--version"]).status !== 0)
   exitWithUsageError(`--etcd=${flags.etcd}: expected a program that answers --version`);
 prepare();
-// Users run the bundle, which needs less memory than the build.
-await bundleProgram();
-// Imported after the build, which creates the modules that they need.
+// Imported after the installation, which links the packages.
 const { runPhases } = await import("./scale/run-phases.mjs");
 const { comparisonOf, countsOf, reportOf } = await import("./scale/report.mjs");
 

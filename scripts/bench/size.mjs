@@ -58,7 +58,7 @@ if (memoryMiB !== undefined && process.getuid?.() !== 0) {
   exitWithUsageError(`--memory-mib=${memoryMiB}: expected to run as root, for a control group`);
 }
 if (!flags["no-build"]) prepare();
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { SizedMember } = await import("./size/sized-member.mjs");
 const { reportText } = await import("./size/report.mjs");
 

@@ -48,7 +48,7 @@ if (!flags["no-build"]) {
   prepare();
   run(["scripts/build/bundle.mjs"]); // Builds the package as programs import it.
 }
-// Imported after the build, which creates this module's imports.
+// Imported after the installation, which links the packages.
 const { measureStart } = await import("./start/measure-start.mjs");
 /** @typedef {Awaited<ReturnType<typeof measureStart>>} Start */
 

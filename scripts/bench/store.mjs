@@ -20,7 +20,7 @@ if (flags.action === "help") {
   process.exit(0);
 }
 if (flags.build) prepare();
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { ALL_LOADS, chooseLoads } = await import("./store/loads/all-loads.mjs");
 const { Bench } = await import("./store/run-suites.mjs");
 const { compareGenerators, summarize } = await import("./store/summary.mjs");

@@ -5,12 +5,12 @@
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
+import module from "node:module";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { checkNode } from "../../bin/check-node.mjs";
 
 export const root = fileURLToPath(new URL("../..", import.meta.url));
-export const TSC = `${root}node_modules/typescript/bin/tsc`;
 
 /** npm's own lock file. npm writes it last, so that it exists only after a complete installation. */
 const installed = `${root}node_modules/.package-lock.json`;
@@ -31,6 +31,7 @@ export function prepare() {
  */
 export function install({ tools = true } = {}) {
   checkNode();
+  cacheCompiledCode();
   if (isInstalled(tools)) return;
   // `npm ci` first deletes all packages, including packages that a running cluster of this clone
   // uses.
@@ -42,6 +43,11 @@ export function install({ tools = true } = {}) {
     ...quietly,
     ...(tools ? [] : ["--omit=dev"]),
   ]);
+}
+
+/** Keeps what Node compiles from now on. Stripping the product's types again would take seconds. */
+export function cacheCompiledCode() {
+  module.enableCompileCache(`${root}node_modules/.cache/sagong-compiled`);
 }
 
 /**

@@ -53,7 +53,7 @@ if (words.includes("--help") || words.includes("-h")) {
   process.exit(0);
 }
 if (!words.includes("--no-build")) prepare();
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { missingForChaos } = await import("../../test/store/chaos/requirements.ts");
 const missing = missingForChaos();
 if (missing.length > 0) {

@@ -43,7 +43,7 @@ if (process.env["COMPARE_IN_OWN_NETWORK"] === undefined) {
   const child = spawnSync(`${root}scripts/test/own-network.sh`, args, { env, stdio: "inherit" });
   process.exit(child.status ?? 1);
 }
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { EtcdProcess } = await import("../../test/support/etcd-process.ts");
 const { BenchmarkServer } = await import("../bench/api/api-server.mjs");
 const { freePorts } = await import("../bench/shared/clusters.mjs");

@@ -31,7 +31,7 @@ const program = `${root}.tools/docker-compose`;
 if (!existsSync(program))
   exitWithUsageError("there is no docker-compose: `npm run tools` installs it");
 prepare();
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { compareFiles, compareFolder, VERDICTS } =
   await import("../../test/compose-config/compare-project.ts");
 const { generateProject } = await import("../../test/compose-config/generate-project.ts");

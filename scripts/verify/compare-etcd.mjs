@@ -6,5 +6,5 @@
 import { prepare } from "../lib/prepare.mjs";
 
 prepare();
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 await import("../../test/store/oracle/main.ts");

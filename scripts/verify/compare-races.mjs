@@ -32,7 +32,7 @@ const binary = flags.recorded ? undefined : (flags.binary ?? findKubeApiServer()
 if (binary === undefined && !flags.recorded)
   exitWithUsageError("no kube-apiserver: use `npm run tools`, --binary or --recorded");
 prepare();
-// Imported after the build, which creates the modules that these import.
+// Imported after the installation, which links the packages.
 const { ANSWERS, findForeignErrors, RACES, readAnswers, runRaces, startServers } =
   await import("./compare/races/run-races.mjs");
 const { askForWarnings } = await import("./compare/races/warning-cases.mjs");

@@ -33,7 +33,7 @@ if (binary === undefined) {
   );
 }
 prepare();
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { BenchmarkServer } = await import("../bench/api/api-server.mjs");
 const { freePorts } = await import("../bench/shared/clusters.mjs");
 const { KubeApiServer } = await import("./compare/kube-apiserver.mjs");

@@ -82,7 +82,7 @@ const missing = describeMissingRequirement({ areImagesBuilt });
 if (missing !== undefined) fail(missing);
 
 if (!flags["no-build"]) prepare();
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { parseYaml } = await import("../../packages/apiserver/src/server/parse-yaml.ts");
 const { buildImages, conformanceImages, describeMissingPrograms, pullImages } =
   await import("./conformance/images.mjs");

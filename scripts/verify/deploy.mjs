@@ -1,6 +1,5 @@
 // @ts-check
 /** `npm run verify -- deploy`: takes a Compose project to three servers, and through their failures. */
-import { bundleProgram } from "../build/bundled-program.mjs";
 import { exitWithUsageError, readCommandLine } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
 import { writeJson } from "../lib/write-json.mjs";
@@ -22,8 +21,7 @@ const { flags, words } = readCommandLine(
   { mayHaveWords: true },
 );
 prepare();
-await bundleProgram(); // The installed package is a bundle, too. It starts faster than the build.
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { openJourney } = await import("../../test/deploy/journey/open-journey.ts");
 const { JOURNEYS, runStep } = await import("../../test/deploy/journey/steps.ts");
 const { hasSites } = await import("../../test/deploy/support/site.ts");

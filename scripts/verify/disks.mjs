@@ -9,7 +9,6 @@ import { once } from "node:events";
 import { mkdtempSync, rmdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { bundleProgram } from "../build/bundled-program.mjs";
 import { readCommandLine } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
 
@@ -44,10 +43,8 @@ process.exit(ownFolder === undefined ? await startInNamespaces() : await runInsi
 async function startInNamespaces() {
   if (!flags["no-build"]) {
     prepare();
-    // A member starts from the bundle with a fraction of the CPU time.
-    await bundleProgram();
   }
-  // Imported after the build, which creates these modules.
+  // Imported after the installation, which links the packages.
   const { missingForDisks } = await import("../../test/store/disks/loop-disk.ts");
   const missing = missingForDisks();
   if (missing.length > 0) {

@@ -1,7 +1,7 @@
 // @ts-check
 /** `npm run fuzz`: sends generated and damaged input to our parsers. Flags: `--help`. */
-import { prepare } from "../lib/prepare.mjs";
+import { install } from "../lib/prepare.mjs";
 
-prepare();
-// Imported after the build, which creates these modules.
+install();
+// Imported after the installation, which links the packages.
 await import("../../test/fuzz/main.ts");

@@ -35,7 +35,7 @@ const kubectl = `${root}.tools/kubectl`;
 if (binary === undefined || !existsSync(kubectl))
   exitWithUsageError("it needs kubectl and kube-apiserver: `npm run tools` installs them");
 prepare();
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { compactJson, sortFields } = await import("@sagong/api/codec");
 const { LAST_APPLIED, parseManifests } = await import("@sagong/client/objects");
 const { importCommand } = await import("../../packages/cli/src/import/import-command.ts");

@@ -26,7 +26,7 @@ const { flags, words } = readCommandLine(
   { mayHaveWords: true },
 );
 prepare();
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { canRunMatrix, makeKit } = await import("../../test/matrix/kit.ts");
 const { boot, writeKitDisk } = await import("../../test/matrix/vm/boot.ts");
 const { buildImage } = await import("../../test/matrix/vm/build-image.ts");

@@ -31,7 +31,7 @@ const { flags, words } = readCommandLine(
   { mayHaveWords: true },
 );
 prepare();
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { allRows, MORE_ROWS, nameOf, ROWS, selectRows } = await import("../../test/matrix/rows.ts");
 const { canRunMatrix, makeKit } = await import("../../test/matrix/kit.ts");
 const { runRow } = await import("../../test/matrix/run-row.ts");

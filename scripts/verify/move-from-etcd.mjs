@@ -36,7 +36,7 @@ if (binary === undefined) {
   exitWithUsageError("there is no kube-apiserver: `npm run tools` installs one");
 }
 prepare();
-// Imported after the build, which creates the modules that these import.
+// Imported after the installation, which links the packages.
 const { Cluster, freePorts } = await import("../bench/shared/clusters.mjs");
 const { KubeApiServer } = await import("./compare/kube-apiserver.mjs");
 

@@ -73,7 +73,7 @@ if (flags.original && !process.env["SAGONG_OWN_NETWORK"]) {
   if (error) throw error;
   process.exit(status ?? 1);
 }
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { seededRandom } = await import("@sagong/base");
 const { RealCluster } = await import("./plan/real-cluster.mjs");
 const { startOriginal, startSagong } = await import("./plan/control-planes.mjs");

@@ -14,7 +14,7 @@ const HELP = `npm run verify -- record-release COMMIT
 
 const { words } = readCommandLine(HELP, {}, { mayHaveWords: true });
 prepare();
-// Imported after the build, which creates these modules.
+// Imported after the installation, which links the packages.
 const { RELEASES } = await import("../../test/support/tools.ts");
 const { clusterFacts } = await import("../../test/package/compatibility/cluster-facts.ts");
 const { commandFacts } = await import("../../test/package/compatibility/command-facts.ts");

@@ -13,7 +13,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { exitWithUsageError, readCommandLine } from "../lib/command-line.mjs";
-import { root } from "../lib/prepare.mjs";
+import { prepare, root } from "../lib/prepare.mjs";
 import { runInNamespaces } from "../lib/run-in-namespaces.mjs";
 
 const HELP = `npm run verify -- replace-etcd --kubeadm FILE [flags]
@@ -53,7 +53,7 @@ if (!(rounds > 0) || !Number.isSafeInteger(seed)) {
   exitWithUsageError(`--rounds is ${flags.rounds} and --seed is ${flags.seed}, expected numbers`);
 }
 if (process.pid !== 1) {
-  if (!flags["no-build"]) await import("../build/program.mjs");
+  if (!flags["no-build"]) prepare();
   process.exit(await runInNamespaces([fileURLToPath(import.meta.url), ...process.argv.slice(2)]));
 }
 process.once("disconnect", () => process.exit(2));

@@ -5,7 +5,7 @@
  * run breaks a rule.
  */
 import { readCommandLine } from "../lib/command-line.mjs";
-import { prepare } from "../lib/prepare.mjs";
+import { install } from "../lib/prepare.mjs";
 
 const HELP = `npm run verify -- simulate-group [flags]
 
@@ -25,8 +25,8 @@ process.exitCode = await main();
 
 async function main() {
   const { seed, seeds, steps, members: sizes } = flags;
-  prepare();
-  // Imported after the build, which creates these modules.
+  install();
+  // Imported after the installation, which links the packages.
   const { simulate } = await import("../../packages/raft/src/testing/index.ts");
   // Each run refuses dozens of proposals, and nobody reads the stack traces of these errors.
   Error.stackTraceLimit = 0;

@@ -6,7 +6,7 @@
  */
 import { availableParallelism } from "node:os";
 import { readCommandLine } from "../lib/command-line.mjs";
-import { prepare } from "../lib/prepare.mjs";
+import { install } from "../lib/prepare.mjs";
 import { writeJson } from "../lib/write-json.mjs";
 
 const HELP = `npm run verify -- simulate-mutants [flags]
@@ -17,7 +17,6 @@ const HELP = `npm run verify -- simulate-mutants [flags]
   --minutes M     maximum real time per mutant (default 1)
   --jobs N        number of parallel mutants (default: number of processors)
   --json FILE     write the verdict of each mutant to FILE
-  --no-build      use the existing build
 `;
 
 const { flags } = readCommandLine(HELP, {
@@ -27,10 +26,9 @@ const { flags } = readCommandLine(HELP, {
   minutes: { type: "number", default: 1 },
   jobs: { type: "whole", default: availableParallelism() },
   json: { type: "string" },
-  "no-build": { type: "boolean" },
 });
-if (!flags["no-build"]) prepare();
-// Imported after the build, which creates these modules.
+install();
+// Imported after the installation, which links the packages.
 const { MUTANTS, mutantNamed } =
   await import("../../packages/robustness/src/mutants/all-mutants.ts");
 const { ETCD_NOT_COVERED } = await import("../../packages/robustness/src/mutants/etcd-mutants.ts");

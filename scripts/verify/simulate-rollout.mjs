@@ -7,7 +7,7 @@
  */
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
 import { readCommandLine } from "../lib/command-line.mjs";
-import { prepare } from "../lib/prepare.mjs";
+import { install } from "../lib/prepare.mjs";
 
 const HELP = `npm run verify -- simulate-rollout [flags]
 
@@ -41,8 +41,8 @@ async function runWorkerSeeds() {
 }
 
 async function main() {
-  prepare();
-  // Imported after the build, which creates these modules.
+  install();
+  // Imported after the installation, which links the packages.
   const { renderRolloutFailure, RolloutTotals, WORKLOADS } = await import("@sagong/robustness");
   const { realClock } = await import("@sagong/base/real");
   const clock = realClock();

@@ -1,7 +1,7 @@
 // @ts-check
 /** `npm run verify -- simulate-space`: fills and cures members on small simulated disks. */
 import { readCommandLine } from "../lib/command-line.mjs";
-import { prepare } from "../lib/prepare.mjs";
+import { install } from "../lib/prepare.mjs";
 
 const HELP = `npm run verify -- simulate-space [flags]
 
@@ -13,8 +13,8 @@ const { flags } = readCommandLine(HELP, {
   seeds: { type: "whole", default: 200 },
 });
 
-prepare();
-// Imported after the build, which creates this module.
+install();
+// Imported after the installation, which links the packages.
 const { simulateSpace } =
   await import("../../packages/robustness/src/simulation/simulate-space.ts");
 let failed = 0;

@@ -1,7 +1,7 @@
 // @ts-check
 /** `npm run verify -- simulate-year`: generated histories of a deployed project, in memory. */
 import { readCommandLine } from "../lib/command-line.mjs";
-import { prepare } from "../lib/prepare.mjs";
+import { install } from "../lib/prepare.mjs";
 
 const HELP = `npm run verify -- simulate-year [flags]
 
@@ -12,8 +12,7 @@ const HELP = `npm run verify -- simulate-year [flags]
   --seeds K     number of histories (default 2000)
   --steps N     steps before the loss of files (default 8)
   --no-shrink   print only the broken promise of a failed history
-  --verbose     print the commands of each history
-  --no-build    use the existing build`;
+  --verbose     print the commands of each history`;
 
 const { flags } = readCommandLine(HELP, {
   seed: { type: "whole", default: 1 },
@@ -21,10 +20,9 @@ const { flags } = readCommandLine(HELP, {
   steps: { type: "whole", default: 8 },
   "no-shrink": { type: "boolean" },
   verbose: { type: "boolean" },
-  "no-build": { type: "boolean" },
 });
-if (!flags["no-build"]) prepare();
-// Imported after the build, which creates this module.
+install();
+// Imported after the installation, which links the packages.
 const { shrinkYear, simulateYear } = await import("../../test/deploy/year/simulate-year.ts");
 
 let [count, failures, commands] = [0, 0, 0];

@@ -1,9 +1,9 @@
 // @ts-check
 /** `npm run simulate`: simulates the store under virtual time, with faults. Flags: `--help`. */
-import { prepare } from "../lib/prepare.mjs";
+import { install } from "../lib/prepare.mjs";
 
-prepare();
-// Imported after the build, which creates these modules.
+install();
+// Imported after the installation, which links the packages.
 const { runSimulate } = await import("@sagong/robustness");
 const { realClock } = await import("@sagong/base/real");
 

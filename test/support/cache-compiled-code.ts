@@ -1,8 +1,7 @@
-/** Node needs seconds to strip the product's types, so the workers share its results on disk. */
-import { enableCompileCache, flushCompileCache } from "node:module";
-import { join } from "node:path";
+import { flushCompileCache } from "node:module";
 import { afterAll } from "vitest";
+import { cacheCompiledCode } from "../../scripts/lib/prepare.mjs";
 
-enableCompileCache(join(import.meta.dirname, "../../node_modules/.cache/sagong-compiled"));
+cacheCompiledCode();
 // Node writes the cache when it exits, but vitest kills its workers.
 afterAll(() => flushCompileCache());

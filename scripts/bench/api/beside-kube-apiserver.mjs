@@ -60,8 +60,8 @@ export async function compareWithKubeApiServer(options) {
 function runsBundle(checkout) {
   const timeOf = (/** @type {string} */ file) =>
     statSync(`${checkout}/node_modules/.cache/${file}`, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  // The build's stamp has the second name in earlier releases.
-  return timeOf("sagong/program.js") > (timeOf("sagong-build") || timeOf("sagong-shapes"));
+  // A checkout of 0.3.0 runs its compiled packages if they are newer.
+  return timeOf("sagong/program.js") > timeOf("sagong-build");
 }
 
 /**

@@ -5,11 +5,12 @@
  * the entries' own `index.ts` files are shipped. Declarations that only other `index.ts` files need
  * are left out, too.
  */
-import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { root, TSC } from "../../lib/prepare.mjs";
+import * as ts from "typescript/sync";
+import { root } from "../../lib/prepare.mjs";
+
+/** @typedef {(path: string) => string} Read Returns the declarations of a source file in `packages`. */
 
 /** Matches `import type { A, B as C } from "x";` on one or several lines. */
 const STATEMENT = /^(import|export)( type)? \{([^}]*)\} from "([^"]+)";$/gm;
@@ -24,29 +25,26 @@ const DISPOSABLE_LIBRARY = '/// <reference lib="esnext.disposable" />\n';
 
 /** @param {string} folder Gets the content of the package's `dist/types`. */
 export function writeDeclarations(folder) {
-  using emitted = mkdtempDisposableSync(join(tmpdir(), "sagong-declarations-"));
-  const flags =
-    "--noCheck --noEmit false --emitDeclarationOnly --incremental false --tsBuildInfoFile null".split(
-      " ",
+  using api = new ts.API({ cwd: root });
+  /** @type {Map<string, string>} */
+  const texts = new Map();
+  /** @type {Read} */
+  const read = (path) =>
+    texts.getOrInsertComputed(
+      path,
+      () => api.transpileDeclarationFromFile(`${root}packages/${path}`).outputText,
     );
-  const paths = ["-p", "tsconfig.node.json", "--rootDir", "packages", "--outDir", emitted.path];
-  execFileSync(process.execPath, [TSC, ...paths, ...flags], { cwd: root, stdio: "inherit" });
-  copyDeclarations(emitted.path, folder);
-}
-
-/** @param {string} packages The compiler's output. @param {string} folder */
-function copyDeclarations(packages, folder) {
   const { exports } = JSON.parse(readFileSync(`${root}package.json`, "utf8"));
   /** @type {string[]} */
   const waiting = Object.values(exports).flatMap(
-    ({ types }) => types?.replace(/^\.\/dist\/types\/(\w+)/, "$1/src") ?? [],
+    ({ types }) => types?.replace(/^\.\/dist\/types\/(\w+)(.+)\.d\.ts$/, "$1/src$2.ts") ?? [],
   );
   const seen = new Set(waiting);
   for (const path of waiting) {
-    const text = readFileSync(join(packages, path), "utf8");
+    const text = read(path);
     const rewritten = text.replaceAll(STATEMENT, (statement, verb, type = "", names, specifier) => {
       if (specifier.startsWith("node:")) return statement;
-      const found = findDeclarations(packages, resolve(path, specifier), names);
+      const found = findDeclarations(read, resolve(path, specifier), names);
       return [...found]
         .map(([target, items]) => {
           if (!seen.has(target)) waiting.push(target);
@@ -68,18 +66,18 @@ function copyDeclarations(packages, folder) {
 /**
  * Finds the files that declare the names in a list such as `type A, B as C`. Returns each file with
  * its part of the list.
- * @param {string} packages
+ * @param {Read} read
  * @param {string} path File that the names are imported from.
  * @param {string} names
  * @returns {Map<string, string[]>}
  */
-function findDeclarations(packages, path, names) {
+function findDeclarations(read, path, names) {
   /** @type {Map<string, string[]>} */
   const found = new Map();
   for (const item of names.split(",").map((name) => name.trim())) {
     if (item === "") continue;
     const [, type = "", name = "", alias = name] = /^(type )?(\w+)(?: as (\w+))?$/.exec(item) ?? [];
-    const [target, original] = declarationOf(packages, path, name);
+    const [target, original] = declarationOf(read, path, name);
     const renamed = original === alias ? original : `${original} as ${alias}`;
     found.set(target, [...(found.get(target) ?? []), `${type}${renamed}`]);
   }
@@ -88,20 +86,20 @@ function findDeclarations(packages, path, names) {
 
 /**
  * Follows the re-exports of a name. Returns the file that declares it, and its name there.
- * @param {string} packages
+ * @param {Read} read
  * @param {string} path
  * @param {string} name
  * @returns {readonly [path: string, name: string]}
  */
-function declarationOf(packages, path, name) {
-  const text = readFileSync(join(packages, path), "utf8");
+function declarationOf(read, path, name) {
+  const text = read(path);
   for (const [, verb, , names = "", specifier = ""] of text.matchAll(STATEMENT)) {
     const item = new RegExp(`(?:^|[\\s,])(?:(\\w+) as )?${name}(?:,|\\s*$)`).exec(names);
     if (verb !== "export" || !item) continue;
-    return declarationOf(packages, resolve(path, specifier), item[1] ?? name);
+    return declarationOf(read, resolve(path, specifier), item[1] ?? name);
   }
   const [, whole] = WHOLE.exec(text) ?? [];
-  if (whole !== undefined) return declarationOf(packages, resolve(path, whole), name);
+  if (whole !== undefined) return declarationOf(read, resolve(path, whole), name);
   return [path, name];
 }
 
@@ -110,7 +108,7 @@ function declarationOf(packages, path, name) {
  * @param {string} specifier
  */
 function resolve(from, specifier) {
-  if (specifier.startsWith(".")) return join(dirname(from), specifier.replace(/\.ts$/, ".d.ts"));
+  if (specifier.startsWith(".")) return join(dirname(from), specifier);
   const [, name, subpath = ""] = /^@sagong\/([^/]+)(\/.+)?$/.exec(specifier) ?? [];
   if (name !== undefined) return exportOf(name, `.${subpath}`);
   throw new Error(`Cannot ship the types of ${from}: a user has no "${specifier}" for them`);
@@ -123,15 +121,15 @@ function resolve(from, specifier) {
 function exportOf(name, subpath) {
   const { exports } = JSON.parse(readFileSync(`${root}packages/${name}/package.json`, "utf8"));
   const source = exports[subpath] ?? exports["./gen/*"];
-  return join(name, source.replace("*", subpath.slice("./gen/".length)).replace(/\.ts$/, ".d.ts"));
+  return join(name, source.replace("*", subpath.slice("./gen/".length)));
 }
 
 /**
- * Path in the package: `kv/src/client/index.d.ts` becomes `kv/client/index.d.ts`.
+ * Path in the package: `kv/src/client/index.ts` becomes `kv/client/index.d.ts`.
  * @param {string} path
  */
 function packagePathOf(path) {
-  return path.replace("/src/", "/");
+  return path.replace("/src/", "/").replace(/ts$/, "d.ts");
 }
 
 /**

@@ -4,8 +4,11 @@
  * in packages/robustness/src/mutants/test-mutant.ts). Each run prints a line of JSON to stdout. The
  * process ends after the first run with a violation. Exit code 2: the mutant could not be applied.
  */
+import { cacheCompiledCode } from "../../lib/prepare.mjs";
+
 /** @typedef {import("../../../packages/robustness/src/mutants/test-mutant.ts").RunRequest} RunRequest */
 
+cacheCompiledCode();
 /** @type {RunRequest} */
 const { mutant, simulation, seeds, options, budgetMs } = JSON.parse(process.argv[2] ?? "");
 const { MUTANT_MARK, useMutant } =

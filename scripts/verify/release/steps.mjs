@@ -21,11 +21,9 @@ export const INPUTS = /** @type {const} */ ([
 ]);
 
 const VERIFY = "npm run verify --";
-/** Without this, earlier steps would decide whether a step runs the bundle. */
-const BUNDLE = "node scripts/build/program.mjs";
 const JSON_FLAG = '--json "$JSON"';
 const TESTS = 'TEST_TOTALS="$JSON"';
-const E2E = `${BUNDLE} && ${VERIFY} conformance --binary "$E2E" --images "$IMAGES" --results "$LOGS"`;
+const E2E = `${VERIFY} conformance --binary "$E2E" --images "$IMAGES" --results "$LOGS"`;
 const RELEASES = COMMITS.map((commit) => `released/${commit}/bin/sagong.mjs`);
 
 /** @type {readonly Step[]} */
@@ -158,14 +156,14 @@ export const STEPS = [
     name: "soak",
     checks: "three machines under work and faults, without leaks",
     minutes: 125,
-    command: `${BUNDLE} && ${VERIFY} soak ${JSON_FLAG}`,
+    command: `${VERIFY} soak ${JSON_FLAG}`,
     summary: "soak",
   },
   {
     name: "long-life",
     checks: "renewals of certificates and tokens, with a fast clock",
     minutes: 10,
-    command: `${BUNDLE} && ${VERIFY} long-life ${JSON_FLAG}`,
+    command: `${VERIFY} long-life ${JSON_FLAG}`,
     summary: "longLife",
   },
   benchmark(
@@ -218,6 +216,6 @@ export const STEPS = [
 
 /** @param {string} words @param {number} minutes @param {string} checks @returns {Step} */
 function benchmark(words, minutes, checks) {
-  const command = `${BUNDLE} && npm run bench -- ${words} ${JSON_FLAG}`;
+  const command = `npm run bench -- ${words} ${JSON_FLAG}`;
   return { name: `bench-${words.split(" ")[0]}`, checks, minutes, command };
 }

@@ -5,7 +5,6 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename } from "node:path";
-import { bundleProgram } from "../../build/bundled-program.mjs";
 import { exitWithUsageError } from "../../lib/command-line.mjs";
 import { prepare, root } from "../../lib/prepare.mjs";
 import { FastClock, LIBFAKETIME } from "./fast-clock.mjs";
@@ -29,8 +28,7 @@ Needs Debian, root and \`npm run tools\`. Exit code: 0 passed; 1 failed; 2 canno
 export async function launch(name, flags) {
   if (!existsSync(LIBFAKETIME)) exitWithUsageError(`needs ${LIBFAKETIME}`);
   if (!flags["no-build"]) prepare();
-  await bundleProgram();
-  // Imported after the build, which creates these modules.
+  // Imported after the installation, which links the packages.
   const { hasMachines } = await import("../../../test/support/machines.ts");
   const { removeControlGroup } = await import("../../../test/deploy/support/test-server.ts");
   if (!hasMachines()) process.exit(2);

@@ -9,7 +9,7 @@ const TIMEOUT_MS = 240_000;
 /** The simulation replaces the clocks of its process. */
 function simulate(first: number, count: number) {
   const script = `${repositoryRoot()}/scripts/verify/simulate-year.mjs`;
-  const words = [script, "--no-build", `--seed=${first}`, `--seeds=${count}`];
+  const words = [script, `--seed=${first}`, `--seeds=${count}`];
   return run(process.execPath, words, { timeoutMs: TIMEOUT_MS });
 }
 

@@ -6,7 +6,6 @@ import type { Clock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import type { MeasuredResult, SimulateOptions } from "./simulation.ts";
 
-/** The compiled program, even if this file is not compiled. */
 const PROGRAM = fileURLToPath(new URL("./worker-main.ts", import.meta.url));
 const MIB = 1_048_576;
 /**

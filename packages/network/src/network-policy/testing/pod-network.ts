@@ -19,11 +19,8 @@ import { NetworkNamespace } from "@sagong/base/testing";
 import { Nftables } from "../../nftables/nftables.ts";
 import type { Protocol } from "../plan/traffic-rules.ts";
 
-/** Path of this folder under `src`, even when the compiled module runs. */
-const SOURCE_FOLDER = new URL("../../../src/network-policy/testing/", import.meta.url);
-
-const PROGRAM = fileURLToPath(new URL("pod-program.mjs", SOURCE_FOLDER));
-const SCTP_SOURCE = fileURLToPath(new URL("sctp-program.c", SOURCE_FOLDER));
+const PROGRAM = fileURLToPath(new URL("pod-program.mjs", import.meta.url));
+const SCTP_SOURCE = fileURLToPath(new URL("sctp-program.c", import.meta.url));
 const PORTS = ["80", "81", "82", "8080"];
 const PORT_FIRST = 20_000;
 

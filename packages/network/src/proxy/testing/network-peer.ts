@@ -5,9 +5,6 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import type { NetworkNamespace } from "@sagong/base/testing";
 
-/** Path of this folder under `src`, even when the compiled module runs. */
-const SOURCE_FOLDER = new URL("../../../src/proxy/testing/", import.meta.url);
-
 export interface Target {
   readonly protocol: "TCP" | "UDP";
   readonly address: string;
@@ -48,7 +45,7 @@ interface Reply {
   readonly error?: string;
 }
 
-const PROGRAM = fileURLToPath(new URL("peer-program.mjs", SOURCE_FOLDER));
+const PROGRAM = fileURLToPath(new URL("peer-program.mjs", import.meta.url));
 
 export class NetworkPeer {
   readonly #process: ChildProcess;

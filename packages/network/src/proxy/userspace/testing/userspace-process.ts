@@ -4,13 +4,10 @@ import type { NetworkNamespace } from "@sagong/base/testing";
 import { proxyProcess } from "../../testing/proxy-process.ts";
 import type { RemoteProxy } from "../../testing/remote-proxy.ts";
 
-/** Path of this folder under `src`, even when the compiled module runs. */
-const SOURCE_FOLDER = new URL("../../../../src/proxy/userspace/testing/", import.meta.url);
-
 /** `localhost`: only serves node ports at localhost, beside the kernel's proxy. */
 type Scope = "all places" | "localhost";
 
 export function userspaceProcess(scope: Scope): (network: NetworkNamespace) => RemoteProxy {
-  const entry = fileURLToPath(new URL("userspace-program.ts", SOURCE_FOLDER));
+  const entry = fileURLToPath(new URL("userspace-program.ts", import.meta.url));
   return proxyProcess("userspace", entry, scope);
 }

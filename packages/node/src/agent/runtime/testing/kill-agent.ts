@@ -4,9 +4,6 @@ import { fileURLToPath } from "node:url";
 import { realClock } from "@sagong/base/real";
 import { emitProgram } from "@sagong/network/testing";
 
-/** Path of this folder under `src`, even when the compiled module runs. */
-const SOURCE_FOLDER = new URL("../../../../src/agent/runtime/testing/", import.meta.url);
-
 export interface KilledAgentOptions {
   readonly rootDir: string;
   readonly podCidr: string;
@@ -25,7 +22,7 @@ export interface KillPoint {
 
 /** Writes the agent's program to `folder` and returns its path. */
 export function emitAgent(folder: string): Promise<string> {
-  return emitProgram(fileURLToPath(new URL("doomed-agent.ts", SOURCE_FOLDER)), folder);
+  return emitProgram(fileURLToPath(new URL("doomed-agent.ts", import.meta.url)), folder);
 }
 
 /** Runs the agent, and kills it when it has reached `step`. */
