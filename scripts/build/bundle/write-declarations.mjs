@@ -26,14 +26,20 @@ const DISPOSABLE_LIBRARY = '/// <reference lib="esnext.disposable" />\n';
 /** @param {string} folder Gets the content of the package's `dist/types`. */
 export function writeDeclarations(folder) {
   using api = new ts.API({ cwd: root });
+  const config = `${root}tsconfig.node.json`;
+  const project = api.createSnapshot({ openProjects: [config] }).getConfiguredProject(config);
   /** @type {Map<string, string>} */
   const texts = new Map();
   /** @type {Read} */
-  const read = (path) =>
-    texts.getOrInsertComputed(
-      path,
-      () => api.transpileDeclarationFromFile(`${root}packages/${path}`).outputText,
-    );
+  const emit = (path) => {
+    const output = project?.program.getDeclarationEmit([`${root}packages/${path}`]);
+    const [file] = output?.outputFiles.values() ?? [];
+    if (file === undefined)
+      throw new Error(`Cannot declare the types of ${path}: run npm run build`);
+    return file.text;
+  };
+  /** @type {Read} */
+  const read = (path) => texts.getOrInsertComputed(path, emit);
   const { exports } = JSON.parse(readFileSync(`${root}package.json`, "utf8"));
   /** @type {string[]} */
   const waiting = Object.values(exports).flatMap(
