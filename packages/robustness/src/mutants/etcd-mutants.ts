@@ -191,7 +191,14 @@ export const ETCD_MUTANTS: readonly Mutant[] = [
           "isVerified: boolean },\n  ): void {\n    this.#revision = compactRevision > 0 ? compactRevision : revision;",
       },
     ],
-    expects: ["linearizable", "members-equal", "no-crash", "members-equal-hash", "liveness"],
+    expects: [
+      "rebuilt-as-served",
+      "linearizable",
+      "members-equal",
+      "no-crash",
+      "members-equal-hash",
+      "liveness",
+    ],
     hints: { faults: ["kill-all", "crash-in-compaction"] },
   },
   {
