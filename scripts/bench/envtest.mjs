@@ -25,7 +25,7 @@ const { flags } = readCommandLine(HELP, {
 });
 prepare();
 execFileSync(process.execPath, [`${root}scripts/build/bundle.mjs`], { stdio: "inherit" });
-const { programsIn, TestEnvironment } = await import("./envtest/start-sequence.mjs"); // Needs the build.
+const { programsIn, TestEnvironment } = await import("./envtest/start-sequence.mjs");
 
 /** Both API servers create further objects shortly after their start. */
 const SETTLING_MS = 2_000;

@@ -23,7 +23,7 @@ const HELP = `npm run verify -- artifacts [CHECK …] [flags]
 
   --release FOLDER   where "build" writes the release, and the others read it (default: temporary)
   --json FILE        write the results and the checksums to this file
-  --no-build         use the checks that \`npm run build\` has compiled`;
+  --no-build         use the existing bundle`;
 
 const { flags, words } = readCommandLine(
   HELP,

@@ -24,7 +24,7 @@ const HELP = `npm run verify -- replace-etcd --kubeadm FILE [flags]
   --etcd FOLDER    has etcd, etcdctl and, from 3.5 on, etcdutl (default: /usr/bin)
   --rounds N       default: 10
   --seed N         draws the moments and the order of the stops (default: 1)
-  --no-build       use what \`npm run build\` has written`;
+  --no-build       use the existing bundle`;
 
 const PATH = "/api/v1/namespaces/default/configmaps";
 const WRITERS = 8;

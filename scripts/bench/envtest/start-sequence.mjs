@@ -1,7 +1,7 @@
 // @ts-check
 /**
  * Starts etcd and kube-apiserver as controller-runtime's envtest does: the same order, the same
- * flags, its own certificates, and a health check every 100 ms. Needs a build.
+ * flags, its own certificates, and a health check every 100 ms.
  */
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";

@@ -89,7 +89,7 @@ export class Bench {
     const folder = `${this.#folder}/${suite}-${members}`;
     try {
       if (conditions) {
-        // Imported late: it needs the build of the folder `test`, which `npm test` skips.
+        // Imported late: few suites need the folder `test`.
         const { createSlowPlaces } = await import("../shared/slow-places.mjs");
         this.#slowPlaces = createSlowPlaces(conditions, { members, folder });
       }

@@ -1,5 +1,5 @@
 // @ts-check
-/** Starts Sagong or the original control plane, each with three nodes. Import it after the build. */
+/** Starts Sagong or the original control plane, each with three nodes. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";

@@ -1,5 +1,5 @@
 // @ts-check
-/** Asks the server which rights and data a shop has. Import it after the build. */
+/** Asks the server which rights and data a shop has. */
 import { CONFIG_MAPS, ifFound, isApiError, PODS } from "@sagong/api";
 import { READABLE, VERBS, widgetsOf } from "./rule-manifests.mjs";
 

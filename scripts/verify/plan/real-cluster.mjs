@@ -1,5 +1,5 @@
 // @ts-check
-/** A real cluster, and the commands of a user. Import it after the build. */
+/** A real cluster, and the commands of a user. */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { Readable } from "node:stream";

@@ -1,5 +1,5 @@
 // @ts-check
-/** The server of the generated webhooks. Import it after the build. */
+/** The server of the generated webhooks. */
 import { once } from "node:events";
 import { createServer } from "node:https";
 import { json } from "node:stream/consumers";

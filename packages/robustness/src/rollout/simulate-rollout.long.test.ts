@@ -22,11 +22,7 @@ const PROGRAM = new URL("./run-rollout-seeds.ts", import.meta.url).href;
 const FLAGS = ["--max-semi-space-size=64", "--single-threaded-gc", "--stack-trace-limit=0"];
 const OUTPUT_MAX_BYTES = 64 * 1024 * 1024;
 
-/**
- * Runs the built code in a separate process. Under vitest, each call of an imported function costs
- * an extra lookup, and these runs consist of such calls.
- */
-async function runCompiled(runs: readonly RolloutRun[]): Promise<readonly RolloutOutcome[]> {
+async function runInOwnProcess(runs: readonly RolloutRun[]): Promise<readonly RolloutOutcome[]> {
   const script = `
     import { runRolloutSeeds } from "${PROGRAM}";
     const outcomes = [];
@@ -50,7 +46,7 @@ describe("simulateRollout()", () => {
   const cases = WORKLOADS.map(({ name }) => ({ workload: name, seeds: seedsOf(name) }));
   let outcomes: readonly RolloutOutcome[] = [];
   beforeAll(async () => {
-    outcomes = await runCompiled(
+    outcomes = await runInOwnProcess(
       cases.flatMap(({ workload, seeds }) => seeds.map((seed) => ({ workload, seed }))),
     );
   }, TIMEOUT_MS);

@@ -1,7 +1,7 @@
 /**
  * Simulates a fixed set of seeds, so that every change of the store is simulated before it is
  * merged. `npm run simulate` runs many more. Also checks that a seed always gives the same run:
- * twice in this process, in a separate process with only the built code, and with or without
+ * twice in this process, in a separate process without vitest, and with or without
  * recorded events.
  */
 import { VirtualClock } from "@sagong/base";
