@@ -25,8 +25,14 @@ function describeMissingPart(
 ): string | undefined {
   const wanted = spec?.replicas ?? 1;
   if (status.observedGeneration !== metadata.generation) return "its generation is not observed";
-  for (const of of ["replicas", "updatedReplicas", "readyReplicas", "availableReplicas"] as const) {
-    if ((status[of] ?? 0) !== wanted) return `${of} is ${status[of] ?? 0}, expected ${wanted}`;
+  for (const field of [
+    "replicas",
+    "updatedReplicas",
+    "readyReplicas",
+    "availableReplicas",
+  ] as const) {
+    if ((status[field] ?? 0) !== wanted)
+      return `${field} is ${status[field] ?? 0}, expected ${wanted}`;
   }
   const image = spec?.template.spec?.containers[0]?.image;
   const owned = filterOwnedBy(all.replicaSets, metadata.uid);
