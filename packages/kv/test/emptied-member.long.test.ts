@@ -1,6 +1,6 @@
 /** Tests members that have no data: in a new cluster, joining late, and with an emptied folder. */
 import { rm } from "node:fs/promises";
-import { decodeUtf8, encodeUtf8 } from "@sagong/base";
+import { createLogger, decodeUtf8, encodeUtf8 } from "@sagong/base";
 import type { StoreConfig } from "@sagong/kv";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { ClusterService, KvService, PutRequest, RangeRequest } from "../src/gen/rpc.ts";
@@ -105,6 +105,20 @@ describe("a member without data", () => {
       /the data directory .*m3 is empty, and m3 has taken part in this cluster before: .* Put the directory back; or, if it is lost for good, start m3 once with --initial-cluster-state=existing, while all other members run/,
     );
     await write(first, "goes on");
+  });
+
+  it("refuses a returning member after a majority has begun again", async () => {
+    const [first, second, third] = await startAllWithData();
+    await Promise.all([stop(first), stopAndWipe(second), stopAndWipe(third)]);
+    const [renewed] = await Promise.all([start(1), start(2)]);
+    await write(renewed, "second life");
+    const errors: unknown[] = [];
+    const logger = createLogger("warn", ({ fields }) => errors.push(fields["error"]));
+    const returned = await startMember(first.config, { logger });
+    running.push(returned);
+    await expect.poll(() => errors.join("\n")).toMatch(/begun without data twice/);
+    expect(await readLocalValue(returned)).toBe("acknowledged");
+    expect(await readLocalValue(renewed)).toBe("second life");
   });
 
   it("is refilled from its peers on request, and rejoins as the same member", async () => {

@@ -24,7 +24,8 @@
  * B7 the member takes the history of the others (history.ts), and waits while they have different ones.
  *
  * This check cannot recognise one case: a majority has no data (some members were emptied, others
- * never started), and the members with data are silent. That looks like a new group.
+ * never started), and the members with data are silent. That looks like a new group. It refuses those
+ * members when they return (history.ts).
  */
 import { furthestLogPoint, type LogPosition, majorityOf } from "@sagong/raft";
 import type { History } from "../gen/store.ts";

@@ -12,9 +12,11 @@
  * H3 etcd has committed nothing after a majority of the founders has left it. Such an entry would
  *    have a higher term than all entries of that majority.
  *
- * A cluster that began empty has the empty history. So has one of release 0.3.0 or earlier.
+ * A cluster that began empty has the origin 0, and all its members count as founders. So H2 also
+ * refuses the old members if a majority has lost its data and begun again. Release 0.3.0 describes
+ * the empty history.
  */
-import { History } from "../gen/store.ts";
+import { type FounderCopy, History } from "../gen/store.ts";
 import { idText } from "./identity.ts";
 
 export const EMPTY_HISTORY: History = History.create();
@@ -29,7 +31,10 @@ export function findConflict(a: History, b: History): string | undefined {
   const twice = a.copies.find(({ memberId, copyId }) =>
     b.copies.some((other) => other.memberId === memberId && other.copyId !== copyId),
   );
-  if (twice) return `member ${idText(twice.memberId)} was taken over or restored twice`;
+  if (twice) {
+    const how = a.originId === 0n ? "has begun without data" : "was taken over or restored";
+    return `member ${idText(twice.memberId)} ${how} twice`;
+  }
   const hasOutrun = (one: History, other: History): boolean =>
     hasQuorum(other) && one.etcdCommitTerm > other.etcdLastTerm;
   if (hasOutrun(a, b) || hasOutrun(b, a)) return "etcd has gone on after the takeover";
@@ -38,7 +43,7 @@ export function findConflict(a: History, b: History): string | undefined {
 
 /** Returns what two members without a conflict know together. */
 export function mergeHistories(a: History, b: History): History {
-  const isNew = ({ memberId }: History["copies"][number]): boolean =>
+  const isNew = ({ memberId }: FounderCopy): boolean =>
     !a.copies.some((known) => known.memberId === memberId);
   return {
     originId: a.originId,
@@ -47,6 +52,12 @@ export function mergeHistories(a: History, b: History): History {
     etcdLastTerm: Math.max(a.etcdLastTerm, b.etcdLastTerm),
     etcdCommitTerm: Math.max(a.etcdCommitTerm, b.etcdCommitTerm),
   };
+}
+
+/** Adds a member's copy to the history of a cluster that began empty, unless it has one. */
+export function withFounder(history: History, copy: FounderCopy): History {
+  if (history.originId !== 0n) return history;
+  return mergeHistories(history, { ...EMPTY_HISTORY, copies: [copy] });
 }
 
 /** Whether the member may have a write that its etcd lacks: it has met another founder, or needs none. */

@@ -1,10 +1,17 @@
 /** A running member's history (history.ts). What a peer adds to it is on disk before that peer is heard. */
-import { equalBytes } from "@sagong/base";
+import { assertDefined, equalBytes } from "@sagong/base";
 import type { PeerCheck } from "@sagong/raft";
 import type { MemberDisk } from "../disk/member-disk.ts";
-import { History } from "../gen/store.ts";
+import { type FounderCopy, History } from "../gen/store.ts";
 import { readHistory, recordHistory } from "./data-dir.ts";
-import { EMPTY_HISTORY, findConflict, hasLeftEtcd, mergeHistories } from "./history.ts";
+import {
+  EMPTY_HISTORY,
+  findConflict,
+  hasLeftEtcd,
+  mergeHistories,
+  withFounder,
+} from "./history.ts";
+import { type ClusterIdentity, randomId } from "./identity.ts";
 
 const CURE =
   "Keep the members that have the right data. Move the data directory of each other member " +
@@ -16,7 +23,9 @@ type Fence = (history: History) => Promise<void> | undefined;
 export class MemberHistory implements PeerCheck {
   readonly #disk: MemberDisk;
   readonly #fence: Fence;
+  readonly #known = Promise.withResolvers<void>();
   #fenced: Promise<void> | undefined;
+  #ownCopy: FounderCopy | undefined;
   #history: History = EMPTY_HISTORY;
   #recorded: History = EMPTY_HISTORY;
 
@@ -26,17 +35,24 @@ export class MemberHistory implements PeerCheck {
     this.#fence = fence;
   }
 
-  /** Call it before raft starts. */
-  async load(): Promise<void> {
+  /** Call it before raft starts. A member that awaits its admission meets no peer before `adopt`. */
+  async load({ memberId, members }: ClusterIdentity, awaitsAdmission: boolean): Promise<void> {
     this.#history = this.#recorded = await readHistory(this.#disk);
+    const recorded = this.#history.copies.find((copy) => copy.memberId === memberId);
+    this.#ownCopy = recorded ?? { memberId, copyId: randomId() };
+    if (!awaitsAdmission && members.length > 1) {
+      this.#history = withFounder(this.#history, this.#ownCopy);
+    }
     if (hasLeftEtcd(this.#history)) await this.#record();
+    if (!awaitsAdmission) this.#known.resolve();
   }
 
   get current(): History {
     return this.#history;
   }
 
-  describe(): Uint8Array {
+  async describe(): Promise<Uint8Array> {
+    await this.#known.promise;
     return History.encode(this.#history);
   }
 
@@ -50,10 +66,11 @@ export class MemberHistory implements PeerCheck {
     await this.#record();
   }
 
-  /** Gives a member without data the history of the members that will fill it. */
+  /** Gives a member without data the history of the members that will fill it. Their copy of its data stays valid. */
   async adopt(history: History): Promise<void> {
-    this.#history = history;
+    this.#history = withFounder(history, assertDefined(this.#ownCopy, "the history is loaded"));
     await this.#record();
+    this.#known.resolve();
   }
 
   async #record(): Promise<void> {

@@ -81,10 +81,10 @@ export async function startMember(
   const open: (() => Promise<void>)[] = [() => state.medium.close()];
   try {
     checkFollowFlag(config, { ...state, identity, logger });
-    await surroundings.history?.load();
     const clientUse = new ClientActivity(clock);
     const { isIdle = () => clientUse.isIdle } = surroundings;
     const awaitsAdmission = isNew(state) && identity.members.length > 1;
+    await surroundings.history?.load(identity, awaitsAdmission);
     const raft = await startRaft(config, state, {
       ...surroundings,
       isIdle,

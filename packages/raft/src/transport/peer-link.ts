@@ -16,6 +16,7 @@ import {
   errorText,
   type Logger,
   sleep,
+  untilAborted,
 } from "@sagong/base";
 import { type Channel, HealthCheckRequest, HealthService, RpcError, StatusCode } from "@sagong/rpc";
 import type { Message } from "../core/message.ts";
@@ -193,7 +194,9 @@ export class PeerLink {
   async #runStreams(): Promise<void> {
     const { clusterId, self, check } = this.#options;
     const { nodeId: from, url } = self;
-    const description = check?.describe() ?? EMPTY_BYTES;
+    const description = check
+      ? await untilAborted(check.describe(), this.#closing.signal)
+      : EMPTY_BYTES;
     const hello = { clusterId, format: ENTRY_FORMAT, from, url, description, messages: [] };
     const over = new AbortController();
     const unanswered = new Set([this.#control, this.#bulk]);

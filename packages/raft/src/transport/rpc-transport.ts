@@ -2,7 +2,7 @@
  * The transport between processes, based on @sagong/rpc: a `PeerLink` per peer for outgoing
  * messages, and a `service` for incoming ones, which the owner adds to its peer listener.
  */
-import { type Clock, EMPTY_BYTES, errorText, type Logger } from "@sagong/base";
+import { type Clock, EMPTY_BYTES, untilAborted, errorText, type Logger } from "@sagong/base";
 import {
   type Channel,
   type ChannelOptions,
@@ -286,12 +286,13 @@ export class RpcTransport implements Transport {
         this.#checkCluster(clusterId);
         checkFormat(format);
         const removed = this.#receiver?.mayLeave(from) ?? false;
+        const own = check ? await untilAborted(check.describe(), call.signal) : EMPTY_BYTES;
         if (check && !removed) await check.accept(description).catch(refusePeer);
         call.admit?.();
         call.signal.addEventListener("abort", () => this.#receiver?.streamEnded?.());
         if (!this.#receiver?.isRemoved(from)) this.#connectUnknownPeer({ nodeId: from, url });
         first = false;
-        yield { removed, resumesImages: true, description: check?.describe() ?? EMPTY_BYTES };
+        yield { removed, resumesImages: true, description: own };
         if (removed) return;
       } else if (clusterId !== 0n) {
         this.#checkCluster(clusterId); // Only the first batch of a stream has to name the cluster.

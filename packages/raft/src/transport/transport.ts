@@ -70,8 +70,8 @@ export type IncomingSnapshot = OutgoingSnapshot;
 
 /** Lets the owner refuse a peer that has the right cluster id. Both ends of each stream are checked. */
 export interface PeerCheck {
-  /** Returns what a peer's `accept` gets. Older releases send no bytes. */
-  describe(): Uint8Array;
+  /** Resolves to what a peer's `accept` gets. Streams wait for it. Older releases send no bytes. */
+  describe(): Promise<Uint8Array>;
   /** Rejects with the reason if the peer is refused. No message is exchanged before it resolves. */
   accept(description: Uint8Array): Promise<void>;
 }
