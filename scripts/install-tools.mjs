@@ -6,7 +6,7 @@
  * - ip, nft, conntrack and a C compiler for chaos and network tests;
  * - mkfs.ext4, mkfs.xfs and xfs_io for full disks and power cuts, and libfuse for slow disks;
  * - CNI plug-ins for pod networks, and pasta, slirp4netns and newuidmap for those without root;
- * - runc for containers, conmon for those that Sagong 0.1 has started, and busybox, nginx and
+ * - runc for containers, conmon for machines without perl, and busybox, nginx and
  *   PostgreSQL for images;
  * - Patroni, which fails over PostgreSQL with the store;
  * - mmdebstrap, sshd, WireGuard, patchelf, nmap and tcpdump for the servers of deployments;
@@ -21,7 +21,7 @@
  * - a cable with a delay, for the matrix;
  * - kubectl in all supported versions, helm 3 and 4, and the JavaScript clients of Kubernetes and
  *   etcd;
- * - the last release of Sagong, for tests of upgrades.
+ * - two releases of Sagong, for tests of upgrades.
  *
  * Programs from conda-forge (with `micromamba`), packages from npm and the release from the history
  * of the clone are installed in `.tools/`. All others need Debian and root. No service is started by

@@ -19,8 +19,8 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { root } from "./prepare.mjs";
 
-/** The commits of the releases. test/support/tools.ts has the same list. */
-export const COMMITS = ["9b27a4f2", "ade8ad53", "5074c7942", "0dac0e76a", "63f924d5c"];
+/** The last release, and one that writes the older formats of the store. */
+export const COMMITS = ["ade8ad53", "63f924d5c"];
 const SHIPPED = ["package.json", "bin", "dist"];
 
 /** Builds each release in `.tools/released/COMMIT` if it is missing. @param {string} tools */
@@ -86,8 +86,7 @@ async function bundle(commit, folder) {
   const load = (path) => import(pathToFileURL(join(folder, path)).href);
   const hasBuildFolder = existsSync(join(folder, "scripts/build"));
   const page = `scripts/${hasBuildFolder ? "build" : "lib"}/build-page.mjs`;
-  // Only later releases have a web console.
-  if (existsSync(join(folder, page))) await (await load(page)).buildPage();
+  await (await load(page)).buildPage();
   const scripts = hasBuildFolder ? "scripts/build" : "scripts";
   const { bundlePrograms } = await load(`${scripts}/bundle/bundle-programs.mjs`);
   const { dependencies, peerDependencies } = JSON.parse(

@@ -12,11 +12,10 @@ import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { ObjectLoad } from "./support/object-load.ts";
 import { API_CLIENTS, ControlPlaneMachine } from "./support/plane-machine.ts";
 import { promotedObjects, ROUTE_DEFINITION } from "./support/promoted-objects.ts";
-import { UPGRADED_RELEASES } from "../support/repetitions.ts";
 import { repositoryRoot } from "../support/repository-root.ts";
 import { spreadDeployment } from "./support/spread-deployment.ts";
 import { storeCluster, type StoreProcess } from "../support/store-process.ts";
-import { findRelease, findTool, run } from "../support/tools.ts";
+import { findRelease, findTool, LAST_RELEASE, run } from "../support/tools.ts";
 import { retryUntil } from "../support/until.ts";
 
 const CURRENT = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
@@ -24,10 +23,10 @@ const LIMIT_MS = 100_000;
 const TEST_MS = 600_000;
 const REPLICAS = 2;
 
-describe.skipIf(findTool("kubectl") === undefined).each(UPGRADED_RELEASES)(
-  "a control plane with machines of this version and of %s",
-  (commit) => {
-    const release = findRelease(commit) ?? "";
+describe.skipIf(findTool("kubectl") === undefined)(
+  "a control plane with machines of this version and of the last release",
+  () => {
+    const release = findRelease(LAST_RELEASE) ?? "";
     const dir = mkdtempSync(join(tmpdir(), "sagong-planes-"));
     let store: StoreProcess | undefined;
     let machines: readonly ControlPlaneMachine[] = [];

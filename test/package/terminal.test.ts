@@ -8,7 +8,7 @@ import { WITHOUT_JSON } from "./terminal/without-json.ts";
 import { LocalCluster } from "../support/local-cluster.ts";
 import { repositoryRoot } from "../support/repository-root.ts";
 import { SAGONG } from "../support/sagong-program.ts";
-import { findRelease, findTool } from "../support/tools.ts";
+import { findRelease, findTool, LAST_RELEASE } from "../support/tools.ts";
 
 interface Definition {
   readonly path: readonly string[];
@@ -17,7 +17,7 @@ interface Definition {
 }
 
 const CLONE = await versionOfClone();
-const RELEASE = findRelease("ade8ad53");
+const RELEASE = findRelease(LAST_RELEASE);
 const cluster = new LocalCluster(7_300, ["--single", "--members=1"]);
 const folder = join(cluster.dataDir, "project");
 const MANIFESTS = join(folder, "objects.json");

@@ -41,6 +41,11 @@ async function restart(member: StoreProcess, program: string): Promise<void> {
   await expect.poll(() => etcdctl(member, ["get", "a"]), PATIENTLY).toBe("");
 }
 
+async function upgradeAll(): Promise<void> {
+  await Promise.all(members.map((member) => member.end("SIGTERM")));
+  await Promise.all(members.map((member) => restart(member, current)));
+}
+
 /** Starts members of the release. One transaction deletes and puts `b`, and puts and deletes `c`. */
 async function startAndChangeKeysTwice(count: number): Promise<StoreProcess> {
   members = await storeCluster(root, { count });
@@ -95,7 +100,7 @@ describe.skipIf(RELEASE === "" || ETCDCTL === "")("keys that ade8ad53 loaded inc
     };
     expect(await versions()).toEqual(["1", "2", "2"]);
 
-    for (const member of members) await restart(member, current);
+    await upgradeAll();
 
     await expect.poll(versions, PATIENTLY).toEqual(["2", "2", "2"]);
     expect(await Promise.all(members.map(keysOf))).toEqual(["b newer", "b newer", "b newer"]);
@@ -112,7 +117,7 @@ describe.skipIf(RELEASE === "" || ETCDCTL === "")("keys that ade8ad53 loaded inc
       await etcdctl(member, ["compact", String(4 + i), "--physical"]);
     }
 
-    for (const member of members.toReversed()) await restart(member, current);
+    await upgradeAll();
 
     await expect.poll(() => keysOf(right), PATIENTLY).toBe("c deleted d later");
     const folder = join(right.dataDir, "member");

@@ -8,11 +8,9 @@ import { join } from "node:path";
 import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
-import { MaintenanceService } from "@sagong/kv/testing";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
-import { UPGRADED_RELEASES } from "../support/repetitions.ts";
 import { storeCluster, type StoreProcess } from "../support/store-process.ts";
-import { findRelease, isSince } from "../support/tools.ts";
+import { findRelease, LAST_RELEASE } from "../support/tools.ts";
 import { retryUntil } from "../support/until.ts";
 import { WriteLoad } from "./support/write-load.ts";
 
@@ -23,8 +21,8 @@ const COMPARES = { "corrupt-check-time": "1s", "feature-gates": "InitialCorruptC
 /** An unplanned election may fail a write. A pause of a busy machine must not start one. */
 const PATIENT = { "election-timeout": 5_000 };
 
-describe.each(UPGRADED_RELEASES)("a store with members of this version and of %s", (commit) => {
-  const release = findRelease(commit) ?? "";
+describe("a store with members of this version and of the last release", () => {
+  const release = findRelease(LAST_RELEASE) ?? "";
   let root = "";
   let members: readonly StoreProcess[] = [];
   afterEach(async () => {
@@ -47,8 +45,6 @@ describe.each(UPGRADED_RELEASES)("a store with members of this version and of %s
       let output = "";
       for (const programs of [current, members.map(() => release)]) {
         for (const [i, member] of members.entries()) {
-          if (member.program === release && !isSince("0dac0e76a", commit))
-            await moveLeaderAway(member, members);
           await member.end("SIGTERM");
           output += member.output;
           member.program = programs[i] ?? "";
@@ -67,24 +63,6 @@ describe.each(UPGRADED_RELEASES)("a store with members of this version and of %s
     TEST_MS,
   );
 });
-
-/**
- * Resolves when all members follow a leader other than `member`. Releases up to 5074c7942 stop 100 ms
- * after their hand-over, so a write that a slow follower forwards later would time out.
- */
-async function moveLeaderAway(
-  member: StoreProcess,
-  members: readonly StoreProcess[],
-): Promise<void> {
-  const client = clientOf(member.endpoint);
-  await retryUntil(`${member.name} does not lead`, LIMIT_MS, async () => {
-    const { header, leader } = await client.status();
-    if (leader !== header?.memberId) return;
-    const targetId = (await client.memberList()).members.find(({ id }) => id !== leader)?.id ?? 0n;
-    await client.call(MaintenanceService.methods.moveLeader, { targetId });
-  }).finally(() => client.close());
-  for (const one of members) await waitUntilHealthy(one);
-}
 
 /**
  * Resolves when the member answers a linearizable read, which is what `etcdctl endpoint health`

@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { errorText } from "@sagong/base";
@@ -20,15 +19,6 @@ export function findArchiveNode(): string {
     }
   }
   throw new Error(refusals.join("\n"));
-}
-
-/** Sagong 0.1.0 refuses Node 25 and later for its archives, because they need libatomic. */
-export function findOldNode(): string {
-  const majorOf = (path: string): number =>
-    Number.parseInt(execFileSync(path, ["--print", "process.versions.node"], { encoding: "utf8" }));
-  const found = nodesOnPath().find((path) => majorOf(path) < 25);
-  if (found === undefined) throw new Error("Expected a Node 20 to 24 from nodejs.org on the PATH");
-  return found;
 }
 
 function nodesOnPath(): readonly string[] {

@@ -50,9 +50,9 @@ export function findModule(name: keyof typeof MODULES): string | undefined {
   return existsSync(path) ? path : handleMissingTool(name);
 }
 
-/** The commits of the releases, oldest first. */
+/** The commits of the releases, oldest first. Their stored data must open. */
 export const RELEASES = ["9b27a4f2", "ade8ad53", "5074c7942", "0dac0e76a", "63f924d5c"] as const;
-export const LAST_RELEASE: (typeof RELEASES)[number] = "63f924d5c";
+export const LAST_RELEASE = "63f924d5c";
 
 /** Whether `commit` is the release `first` or a later one. */
 export function isSince(first: (typeof RELEASES)[number], commit: string): boolean {
@@ -63,7 +63,7 @@ export function isSince(first: (typeof RELEASES)[number], commit: string): boole
  * Program of a released version; undefined if it is not installed. A missing release does not fail
  * CI, because a clone without the full history cannot build it.
  */
-export function findRelease(commit: (typeof RELEASES)[number]): string | undefined {
+export function findRelease(commit: "ade8ad53" | typeof LAST_RELEASE): string | undefined {
   const program = `${TOOLS}released/${commit}/bin/sagong.mjs`;
   if (existsSync(program)) return program;
   console.log(

@@ -98,20 +98,6 @@ export function logLevelOption(): Option {
     .default("info");
 }
 
-/** Logged for `--ingress-engine=haproxy`. */
-export const HAPROXY_NOTE =
-  "--ingress-engine=haproxy has no effect: the ingress forwards all requests itself";
-
-/**
- * An option from an earlier release. It is still accepted, but has no effect. The value is
- * `flags.ingressEngine`.
- */
-export function ingressEngineOption(): Option {
-  return new Option("--ingress-engine <name>", "has no effect; accepted for older scripts")
-    .choices(["sagong", "haproxy"])
-    .default("sagong");
-}
-
 /**
  * Option for how long the object history is kept. The value is `flags.history` in milliseconds. By
  * default, the API server decides.

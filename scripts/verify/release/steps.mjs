@@ -45,8 +45,8 @@ export const STEPS = [
     summary: "tests",
   },
   {
-    name: "upgrades",
-    checks: "rolling upgrades from each release, and the other repetitions",
+    name: "repetitions",
+    checks: "more versions of kubectl, rounds and seeds",
     minutes: 25,
     command: `${TESTS} ${VERIFY} repetitions`,
     tools: RELEASES,

@@ -98,8 +98,6 @@ export interface StartApiServerOptions {
   readonly requestTimeoutMs?: number | undefined;
   /** Whether flow schemas and priority levels determine the order of requests. Default: true. */
   readonly isFair?: boolean | undefined;
-  /** Has no effect. Earlier releases started this number of threads for writes. */
-  readonly writeWorkers?: number | undefined;
   /** Audit log. Default: none. */
   readonly audit?: AuditSettings | undefined;
   /** Encryption of stored objects. Default: none. */

@@ -91,8 +91,6 @@ async function openApiServer(
 ): Promise<RunningApiServer> {
   const { opened, logger } = dependencies;
   const { pkiDir, authentication: methods = {}, limits = DEFAULT_LIMITS } = options;
-  if (options.writeWorkers)
-    logger.warn("--write-workers has no effect: the main thread handles all writes");
   const network = serverNetwork(options);
   const certificates = await openCertificates(options, network, dependencies);
   const { pki, nodeClient, proxyClient, requestHeader } = certificates;

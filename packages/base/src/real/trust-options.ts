@@ -1,7 +1,7 @@
 /**
  * Makes TLS trust every certificate in a list of CAs, as Go does. By default, OpenSSL only accepts
  * a chain that ends in a self-signed certificate, and so refuses an intermediate CA that is listed
- * alone. Node has the setting since 20.18. Earlier versions ignore it.
+ * alone.
  */
 import type { SecureContextOptions, Server } from "node:tls";
 

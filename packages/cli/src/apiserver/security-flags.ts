@@ -13,7 +13,7 @@ import {
 } from "@sagong/apiserver";
 import { errorText } from "@sagong/base";
 import type { Command as Program } from "commander";
-import { parseBooleanFlag, readFlagValue, parseWholeNumber } from "../command-line.ts";
+import { parseBooleanFlag, readFlagValue } from "../command-line.ts";
 import {
   addServerPolicyFlags,
   type ServerPolicyFlags,
@@ -30,7 +30,6 @@ interface Flags extends ServerPolicyFlags {
   readonly enableAdmissionPlugins?: readonly string[];
   readonly disableAdmissionPlugins?: readonly string[];
   readonly allowPrivileged: boolean;
-  readonly writeWorkers?: number;
   /** Configurations by plug-in name. */
   readonly admissionControlConfigFile?: ReadonlyMap<string, unknown>;
 }
@@ -45,7 +44,6 @@ export type ClusterSettings = Pick<
   | "encryption"
   | "isFair"
   | "limits"
-  | "writeWorkers"
 >;
 
 export function addClusterFlags(program: Program): Program {
@@ -65,8 +63,7 @@ export function addClusterFlags(program: Program): Program {
       "AdmissionConfiguration with the settings of admission plug-ins",
       (path) => read(() => readAdmissionFile(path)),
     )
-    .option("--allow-privileged [boolean]", "accept privileged containers", parseBooleanFlag, true)
-    .option("--write-workers <n>", "has no effect; accepted for older scripts", parseWholeNumber);
+    .option("--allow-privileged [boolean]", "accept privileged containers", parseBooleanFlag, true);
   return addServerPolicyFlags(addAuthorizationFlags(addAuthenticationFlags(program)));
 }
 
@@ -85,7 +82,6 @@ export function clusterSettings(program: Program): ClusterSettings | string {
     return {
       admission,
       authentication,
-      writeWorkers: flags.writeWorkers,
       ...authorizationOf(program),
       ...serverPolicySettings(flags),
     };

@@ -7,14 +7,7 @@ import type { LogLevel } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { INGRESS_DEFAULTS, startIngress } from "@sagong/network/ingress";
 import { InvalidArgumentError, Option } from "commander";
-import {
-  createProgram,
-  HAPROXY_NOTE,
-  ingressEngineOption,
-  logLevelOption,
-  parseArguments,
-  parseWholeNumber,
-} from "../command-line.ts";
+import { createProgram, logLevelOption, parseArguments } from "../command-line.ts";
 import { runDaemon } from "../daemon/run-daemon.ts";
 import { withApiClient } from "../daemon/with-api-client.ts";
 
@@ -25,8 +18,6 @@ interface Flags {
   readonly httpPort: number;
   readonly httpsPort: number;
   readonly nodeName?: string;
-  readonly ingressEngine: "haproxy" | "sagong";
-  readonly maxProcesses?: number;
   readonly logLevel: LogLevel;
 }
 
@@ -56,8 +47,6 @@ export async function ingressCommand(args: readonly string[], io: Io): Promise<n
       "--node-name <name>",
       "node of this machine, if several machines run the ingress controller; the service uses only those with a ready node",
     )
-    .option("--max-processes <n>", "has no effect; accepted for older scripts", parseProcessCount)
-    .addOption(ingressEngineOption())
     .addOption(logLevelOption())
     .addHelpText(
       "after",
@@ -65,17 +54,12 @@ export async function ingressCommand(args: readonly string[], io: Io): Promise<n
     );
   const exit = parseArguments(program, args);
   if (exit !== undefined) return exit;
-  const { kubeconfig, logLevel, listen, maxProcesses, ingressEngine, ...rest } =
-    program.opts<Flags>();
+  const { kubeconfig, logLevel, listen, ...rest } = program.opts<Flags>();
   return runDaemon(
     {
       name: "ingress",
       logLevel,
       start: (surroundings) => {
-        const { logger } = surroundings;
-        if (ingressEngine === "haproxy") logger.warn(HAPROXY_NOTE);
-        if (maxProcesses !== undefined)
-          logger.warn("--max-processes has no effect: one process forwards all requests");
         const options = { ...rest, hosts: listen, publicHosts: rest.publicListen };
         return withApiClient(kubeconfig, surroundings, (dependencies) =>
           startIngress(options, dependencies),
@@ -96,10 +80,4 @@ function parsePort(text: string): number {
   const number = Number(text);
   if (/^\d+$/.test(text) && number <= PORT_MAX) return number;
   throw new InvalidArgumentError("Expected a port from 1 to 65535, or 0 for any free port.");
-}
-
-function parseProcessCount(text: string): number {
-  const number = parseWholeNumber(text);
-  if (number > 0) return number;
-  throw new InvalidArgumentError("Expected 1 or more.");
 }

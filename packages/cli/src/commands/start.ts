@@ -53,8 +53,6 @@ import { runForegroundCommand, runCluster } from "../cluster/run-cluster.ts";
 import {
   createProgram,
   historyOption,
-  HAPROXY_NOTE,
-  ingressEngineOption,
   parseIpAddress,
   parseArguments,
   transportOption,
@@ -108,7 +106,6 @@ interface Flags
   readonly detach: boolean;
   readonly single: boolean;
   readonly experimentalTransport: Transport;
-  readonly ingressEngine: "haproxy" | "sagong";
 }
 
 const EXAMPLES = `
@@ -215,7 +212,6 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     if (kind !== "pods" && options.advertiseAddress !== undefined)
       throw new ClusterError(ADDRESS_NEEDS_POD_NETWORK);
     requireImages(runtimeChoice(rest), { isSingle });
-    if (rest.ingressEngine === "haproxy") progress.say(HAPROXY_NOTE);
     const isInNamespace = kind === "pods" && needsUserNamespace();
     const missing = () =>
       chosenNodes.nodes === 0
@@ -354,7 +350,6 @@ function declareFlags(io: Io): Program {
         "how services reach pods: through a process (userspace), the kernel's packet filter (nftables; Linux, root), or not at all (none) (default: nftables with pod networks, otherwise userspace)",
       ).choices(PROXY_MODES),
     )
-    .addOption(ingressEngineOption())
     .option("--single", "run everything in one process", false)
     .option(
       "--restore-from <backup>",

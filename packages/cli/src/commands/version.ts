@@ -6,7 +6,7 @@ import {
   SAGONG_VERSION,
 } from "@sagong/base";
 
-/** The end of a version line. Scripts and `sagong deploy` of 0.1.0 read the words before it by position. */
+/** The end of a version line. Scripts read the words before it by position. */
 export const COMMIT_WORDS: string = `commit ${SAGONG_SHORT_COMMIT || "unknown"}`;
 
 /** The output of `sagong version`. It ignores all arguments except `-o json`. */

@@ -59,7 +59,7 @@ it("reports nothing if the flags match the running cluster", () => {
   ).toBeUndefined();
 });
 
-it("compares the main settings if the running cluster was started by an earlier version", () => {
+it("compares the main settings that the folder keeps", () => {
   markReady(dataDir);
   expect(ignoredFlagsOf("--members=1")).toBeUndefined();
   expect(ignoredFlagsOf("--members=3")).toContain("--members 3 (it has 1)");

@@ -103,7 +103,7 @@ const RECORDED = `address advertise-address apiserver-cert-extra-sans backup-com
   simulated-capacity simulated-labels simulated-nodes simulated-taints`;
 /** A start without one of these is at least as safe. */
 const HARMLESS = `base-image cni-bin-dir data-dir detach discovery-token-ca-cert-hash discovery-token-unsafe-skip-ca-verification
-  emulated-version experimental-transport force-new-cluster ingress-engine insecure-registry log-level no-encrypt no-firewall port
+  emulated-version experimental-transport force-new-cluster insecure-registry log-level no-encrypt no-firewall port
   publish refill-members restore-from scheduler-config service single skip-token-print token token-file`;
 
 it.each(["start", "init", "join"] as const)(

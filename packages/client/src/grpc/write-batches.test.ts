@@ -26,13 +26,11 @@ describe("WriteBatches", () => {
   });
   afterEach(() => cluster.close());
 
-  /** Connects to the service's own handlers, except those that an older service would not have. */
-  const connect = (unknown: readonly string[] = []): GrpcObjectClient => {
+  const connect = (): GrpcObjectClient => {
     const options = { clientFor: () => cluster.client };
     const { handlers } = createObjectService(options, { logger: silentLogger });
     const peerIdentity = { commonName: "scheduler", organizations: [] };
-    const known = Object.entries(handlers).filter(([name]) => !unknown.includes(name));
-    const counted = known.map(([name, handler]) => [
+    const counted = Object.entries(handlers).map(([name, handler]) => [
       name,
       (request: unknown, { signal, metadata, peer }: ServerCall): unknown => {
         called.push(name);
@@ -102,15 +100,5 @@ describe("WriteBatches", () => {
       ...keys.map((key) => client.patch(LEASES, key, patch, { type: "merge" })),
     ]);
     expect(called.toSorted()).toEqual(["create", "write"]);
-  });
-
-  it("works with a server that does not support batches", async () => {
-    const client = connect(["write"]);
-    for (const names of [
-      ["a", "b"],
-      ["c", "d"],
-    ])
-      await Promise.all(names.map((name) => client.create(CONFIG_MAPS, configMap(name))));
-    expect(called).toEqual(["create", "create", "create", "create"]);
   });
 });

@@ -13,7 +13,6 @@ import {
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { type Channel, type CallOptions, RpcError, StatusCode } from "@sagong/rpc";
 import { fromJsonBytes } from "./json-bytes.ts";
-import { apiErrorOf } from "./status-trailer.ts";
 
 export type Write = NonNullable<ObjectWrite["write"]>;
 
@@ -33,8 +32,6 @@ const MAX_BYTES = 1024 * 1024;
 export class WriteBatches {
   readonly #channel: Channel;
   #waiting: QueuedWrite[] = [];
-  /** False after an older server has refused the combined call. */
-  #isServed = true;
 
   constructor(channel: Channel) {
     this.#channel = channel;
@@ -90,13 +87,15 @@ export class WriteBatches {
 
   /** Never rejects: each write's caller gets its own error. */
   async #send(batch: readonly QueuedWrite[]): Promise<void> {
+    const [first] = batch;
+    if (first && batch.length === 1)
+      return this.writeNow(first.write, first.options).then(first.resolve, first.reject);
     const open = new Map(batch.entries());
-    if (batch.length === 1 || !this.#isServed) return this.#sendEach(open);
     const release = batch.map((one, index) => rejectOnAbort(one, () => open.delete(index)));
     const writes = batch.map(({ write }) => ObjectWrite.create({ write }));
     const request = WriteObjectsRequest.create({ writes });
     // Aborting one write only stops waiting for that write. The rest of the batch continues.
-    const { signal: _signal, ...options } = batch[0]?.options ?? {};
+    const { signal: _signal, ...options } = first?.options ?? {};
     try {
       const parts = this.#channel.serverStream(ObjectService.methods.write, request, options);
       for await (const { answers } of parts) {
@@ -109,19 +108,10 @@ export class WriteBatches {
       const lost = new RpcError(StatusCode.unavailable, "the server did not answer a write");
       for (const { reject } of open.values()) reject(lost);
     } catch (error) {
-      if (isUnknownCall(error)) {
-        this.#isServed = false;
-        return this.#sendEach(open);
-      }
       for (const { reject } of open.values()) reject(error);
     } finally {
       for (const end of release) end();
     }
-  }
-
-  #sendEach(open: ReadonlyMap<number, QueuedWrite>): void {
-    for (const { write, options, resolve, reject } of open.values())
-      this.writeNow(write, options).then(resolve, reject);
   }
 }
 
@@ -143,11 +133,6 @@ function settle({ resolve, reject }: QueuedWrite, { object, status }: WriteObjec
   if (status.length === 0) resolve(object);
   // This field always contains a Status.
   else reject(ApiError.fromStatus(fromJsonBytes(status, "status") as Status));
-}
-
-function isUnknownCall(error: unknown): boolean {
-  const isUnimplemented = error instanceof RpcError && error.code === StatusCode.unimplemented;
-  return isUnimplemented && apiErrorOf(error) === undefined;
 }
 
 function sizeOf(write: Write): number {

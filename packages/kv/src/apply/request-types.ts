@@ -108,11 +108,6 @@ export interface RequestType<Request, Response> {
   readonly field: number;
   readonly message: MessageType<Request>;
   /**
-   * Whether every release supports this request type. If not, such a request waits until no member
-   * runs an older release.
-   */
-  readonly isKnownToAll: boolean;
-  /**
    * Access rules of the RPC method that sends this request. `NO_METHOD` if only members send it.
    */
   readonly method: MethodAccess;
@@ -157,7 +152,6 @@ export const REQUEST_TYPES: {
   put: {
     field: 3,
     message: PutRequest,
-    isKnownToAll: true,
     method: OPEN,
     authorize: (rights, requester, request) => rights.checkPut(requester, request),
     changesData: true,
@@ -168,7 +162,6 @@ export const REQUEST_TYPES: {
   deleteRange: {
     field: 4,
     message: DeleteRangeRequest,
-    isKnownToAll: true,
     method: OPEN,
     authorize: (rights, requester, request) => rights.checkDeleteRange(requester, request),
     changesData: true,
@@ -178,7 +171,6 @@ export const REQUEST_TYPES: {
   txn: {
     field: 5,
     message: TxnRequest,
-    isKnownToAll: true,
     method: OPEN,
     authorize: (rights, requester, request) => rights.checkTxn(requester, request),
     changesData: true,
@@ -189,7 +181,6 @@ export const REQUEST_TYPES: {
   compact: {
     field: 6,
     message: CompactionRequest,
-    isKnownToAll: true,
     // For callers without access to guarded keys, a compaction only sets a mark
     // (member/plain-compaction.ts).
     method: { ...OPEN, needs: "root" },
@@ -204,7 +195,6 @@ export const REQUEST_TYPES: {
   leaseGrant: {
     field: 7,
     message: LeaseGrantRequest,
-    isKnownToAll: true,
     method: { ...OPEN, needs: "user" },
     authorize: (rights, requester) => rights.checkUser(requester),
     changesData: true,
@@ -214,7 +204,6 @@ export const REQUEST_TYPES: {
   leaseRevoke: {
     field: 8,
     message: LeaseRevocation,
-    isKnownToAll: true,
     method: OPEN,
     authorize: (rights, requester, { id, expiredInTerm }) => {
       // The leader has revoked an expired lease. Clients cannot write such an entry, so it needs no
@@ -230,7 +219,6 @@ export const REQUEST_TYPES: {
   memberAttributes: {
     field: 9,
     message: MemberAttributes,
-    isKnownToAll: true,
     method: NO_METHOD,
     authorize: isAllowed,
     changesData: false,
@@ -243,7 +231,6 @@ export const REQUEST_TYPES: {
   auth: {
     field: 10,
     message: AuthRequest,
-    isKnownToAll: false,
     // User changes affect all callers, including callers with access to guarded keys.
     method: { needs: "per-request", isOpen: false, alsoOn: [] },
     authorize: (rights, requester, { request }) => {
@@ -258,7 +245,6 @@ export const REQUEST_TYPES: {
   alarm: {
     field: 11,
     message: AlarmRequest,
-    isKnownToAll: false,
     method: {
       needs: ({ action }: AlarmRequest) => (action === AlarmAction.GET ? "user" : "root"),
       isOpen: true, // For reading. Changes are checked in member/maintenance-requests.ts.
@@ -273,7 +259,6 @@ export const REQUEST_TYPES: {
   downgrade: {
     field: 12,
     message: DowngradeRequest,
-    isKnownToAll: false,
     method: { needs: "root", isOpen: false, alsoOn: [] },
     authorize: needsRoot,
     changesData: false,
@@ -286,7 +271,6 @@ export const REQUEST_TYPES: {
   damage: {
     field: 13,
     message: DamageReport,
-    isKnownToAll: false,
     method: NO_METHOD,
     authorize: isAllowed,
     changesData: false,
@@ -300,7 +284,6 @@ export const REQUEST_TYPES: {
   follow: {
     field: 15,
     message: FollowStep,
-    isKnownToAll: false,
     method: NO_METHOD,
     authorize: isAllowed,
     changesData: true,

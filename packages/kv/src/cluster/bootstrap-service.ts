@@ -2,6 +2,7 @@
  * The questions that a member without data asks the other members over the peer port.
  * decide-bootstrap.ts evaluates the answers.
  */
+import { errorText } from "@sagong/base";
 import type { LogPosition } from "@sagong/raft";
 import {
   type Channel,
@@ -83,12 +84,6 @@ export async function queryBootstrap(
     const { term, lastTerm, lastIndex, knowsMember, history } = answer;
     return { kind: "begun", point: { term, lastTerm, lastIndex }, knowsMember, history };
   } catch (error) {
-    // channel.unary rejects only with this type.
-    const { code, message } = error as RpcError;
-    const isOld = code === StatusCode.unimplemented;
-    return {
-      kind: "silent",
-      why: isOld ? "its version does not support this request: upgrade it first" : message,
-    };
+    return { kind: "silent", why: errorText(error) };
   }
 }

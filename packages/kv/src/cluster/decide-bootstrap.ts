@@ -43,7 +43,7 @@ export type BootstrapAnswer =
       readonly point: LogPosition;
       /** The member that asks has published client URLs before. */
       readonly knowsMember: boolean;
-      /** Missing in the answer of an older release. */
+      /** Missing in the answer of version 0.3.0. */
       readonly history?: History | undefined;
     };
 

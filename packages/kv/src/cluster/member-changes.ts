@@ -175,10 +175,6 @@ export class MemberChanges {
     timeoutMs: number,
   ): Promise<void> | undefined {
     const { raft, random } = this.#options;
-    // Older releases do not support membership changes, and stop when they see such an entry.
-    const hasOlder = raft.hasOlderPeers();
-    if (hasOlder) throw new StoreError("notCapable");
-    if (hasOlder === undefined) return undefined;
     check(this.#view);
     const requestId = 1 + randomBelow(random, REQUEST_IDS);
     const context = MemberChange.encode({ memberId: id, peerUrls, requestId });

@@ -1,10 +1,8 @@
 /**
  * The interface through which a member's components write to the log. It takes a request and
- * returns the response once the request is applied. Request types that older releases do not
- * support wait until all members are upgraded.
+ * returns the response once the request is applied.
  */
-import type { Clock, Deferred } from "@sagong/base";
-import type { RaftNode } from "@sagong/raft";
+import type { Deferred } from "@sagong/base";
 import type { ApplyResponse, ApplyResult } from "../apply/applier.ts";
 import {
   REQUEST_TYPES,
@@ -17,13 +15,10 @@ import { MEMBER } from "../auth/authorization.ts";
 import { StoreError } from "../errors/store-error.ts";
 import { Requester } from "../gen/store.ts";
 import type { Proposals } from "./proposals.ts";
-import { checkMemberVersions } from "./version-gate.ts";
 
 interface ProposerDependencies {
   readonly proposals: Pick<Proposals<ApplyResult, ApplyResponse>, "propose">;
-  readonly raft: Pick<RaftNode, "hasOlderPeers">;
   readonly auth: Pick<AuthStore, "isEnabled">;
-  readonly clock: Clock;
   readonly maxRequestBytes: number;
   /** Returns true if the disk lags too far behind to accept more work. */
   readonly isBackedUp: () => boolean;
@@ -56,10 +51,9 @@ export class RequestProposer {
     requester: Requester | undefined,
     encoded?: Uint8Array,
   ): PromiseLike<Responses[Kind]> {
-    const { isKnownToAll, message } = REQUEST_TYPES[kind];
+    const { message } = REQUEST_TYPES[kind];
     const body = encoded ?? message.encode(request);
-    if (isKnownToAll) return this.#propose(kind, body, requester);
-    return checkMemberVersions(this.#parts).then(() => this.#propose(kind, body, requester));
+    return this.#propose(kind, body, requester);
   }
 
   /** Proposes a request of the member itself. */

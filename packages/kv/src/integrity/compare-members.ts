@@ -51,7 +51,7 @@ export async function compareMembers(members: ComparedMembers): Promise<Comparis
   const history = await compareHistories(members);
   if (history.verdict.kind !== "alike" || history.answers.length < 2) return history;
   const served = await compareServedState(members);
-  // Members of earlier releases answer only in the first round.
+  // A member may fall silent between the rounds.
   const isComplete = served.answers.length >= history.answers.length;
   return isComplete || served.verdict.kind !== "alike" ? served : history;
 }

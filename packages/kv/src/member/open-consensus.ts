@@ -70,7 +70,7 @@ export function openConsensus(context: MemberContext, header: HeaderFactory): Co
     afterCurrent,
   });
   const isBackedUp = (): boolean => medium.backlogBytes > BACKLOG_BYTES_MAX;
-  const log = new RequestProposer({ proposals, raft, auth, clock, maxRequestBytes, isBackedUp });
+  const log = new RequestProposer({ proposals, auth, maxRequestBytes, isBackedUp });
   const presence = new LeaderPresenceMonitor({
     raft,
     clock,

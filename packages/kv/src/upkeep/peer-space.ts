@@ -37,7 +37,7 @@ export function createSpaceService(quota: Pick<Quota, "isAlarmed">): ServiceImpl
 
 /**
  * Whether enough other voters have space to form a majority. Never rejects. A member counts as full
- * if it does not answer or runs an older release.
+ * if it does not answer.
  */
 export async function majorityHasSpace(asker: PeerSpaceDependencies): Promise<boolean> {
   const { voters } = asker.membership.confState;

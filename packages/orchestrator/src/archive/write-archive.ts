@@ -41,7 +41,7 @@ export interface ArchiveOptions {
   readonly isQuick?: boolean;
 }
 
-/** The first release lacks this file. Its version number does not tell it from later builds. */
+/** Lists the Debian packages that the archive's Node needs. */
 export const NODE_PACKAGES_FILE = "node-packages";
 
 const INSTALLER = new URL("../../programs/install.sh", import.meta.url);

@@ -28,9 +28,7 @@ export function ignoredFlagsWarning(dataDir: string, given: ClusterFlags): strin
   return `The cluster already runs, so these flags have no effect: ${texts.join(", ")}. To use them, stop it first with \`sagong stop\`.`;
 }
 
-/**
- * The flags of the running cluster. Some values are known even if an earlier version started it.
- */
+/** The flags of the running cluster. The folder has the values that it keeps between starts. */
 function runningFlags(dataDir: string): ClusterFlags {
   const recorded = {
     "--members": recordedMembers(dataDir),
@@ -41,7 +39,6 @@ function runningFlags(dataDir: string): ClusterFlags {
   };
   const known = Object.entries(recorded).filter(([, value]) => value !== undefined);
   return {
-    "--host-processes": "allow", // Earlier versions do not have the flag.
     ...clusterProcess(dataDir)?.flags,
     ...Object.fromEntries(known.map(([flag, value]) => [flag, String(value)])),
   };

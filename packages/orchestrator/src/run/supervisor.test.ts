@@ -103,15 +103,6 @@ describe("Supervisor", () => {
     expect(logs).toEqual(["I am both\n", "3: second + third\n", "4: second + third\n"]);
   });
 
-  it("runs components separately if the program does not support shared processes", async () => {
-    supervisor.start({ ...componentNamed("older"), beside: [componentNamed("second")] });
-    await vi.waitFor(() => expect(supervisor.lastOutput("second")).toBe("I am second\n"));
-    await vi.waitFor(() => expect(supervisor.lastOutput("older")).toBe("I am older\n"));
-    expect(new Set(supervisor.pids().values()).size).toBe(2);
-    await supervisor.stop([["older", "second"]]);
-    expect(reports).toEqual([]);
-  });
-
   it("names all components of a process that dies", async () => {
     supervisor.start({ ...componentNamed("dies"), beside: [componentNamed("second")] });
     await vi.waitFor(() => expect(reports[0]).toContain("dies + second ended (exit code 3)"));

@@ -43,8 +43,6 @@ export const CRASH_REPORTS: RegExp =
 const STOP_LIMIT_MS = 15_000;
 /** Amount of a component's last output that is shown when it dies. */
 const LAST_OUTPUT_BYTES = 2_048;
-/** Exit code of a program that does not understand its command line. */
-const EXIT_USAGE = 2;
 
 interface SupervisedProcess {
   readonly part: ComponentProcess;
@@ -224,20 +222,9 @@ export class Supervisor {
       child.once("exit", (code, signal) => {
         resolve();
         if (this.#stopping || running.isEnding) return;
-        if (code === EXIT_USAGE && beside.length > 0) this.#splitSharedProcess(running);
-        else this.#handleExit(running, signal === null ? `exit code ${code}` : signal);
+        this.#handleExit(running, signal === null ? `exit code ${code}` : signal);
       });
     });
-  }
-
-  /**
-   * Runs each component of a shared process in its own process. Needed if an earlier version, which
-   * does not support shared processes, is reinstalled while the cluster runs.
-   */
-  #splitSharedProcess({ part, logs }: SupervisedProcess): void {
-    for (const log of logs) void log.close();
-    const { beside = [], ...first } = part;
-    for (const component of [first, ...beside]) this.start(component);
   }
 
   #handleExit({ part, restarts, lastOutput }: SupervisedProcess, how: string): void {

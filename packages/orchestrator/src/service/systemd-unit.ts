@@ -49,7 +49,6 @@ const SECRET_VARIABLES = [
 /** Field with the data folder, for `sagong uninstall`. systemd ignores fields that begin with X-. */
 const DATA_FIELD = "X-Sagong-Data";
 
-/** Earlier versions stop in an orderly way at this signal, so the unit also works with them. */
 const RESTART_FIELDS = `RestartKillSignal=SIGHUP\nEnvironment=${RESTART_VARIABLE}=SIGHUP\n`;
 
 /**

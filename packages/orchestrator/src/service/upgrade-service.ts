@@ -8,13 +8,10 @@ import { readKeptFlags } from "../layout/kept-flags.ts";
 import { ClusterError, type Protection } from "../layout/options.ts";
 import type { StepDependencies } from "../step-dependencies.ts";
 import { runWithLongTimeout, serviceFolder, UNIT_DIR } from "./install-service.ts";
-import { hasPodsInsideUnit, keepPodsDuring } from "./keep-pods.ts";
 import { SERVICE, upgradeUnit } from "./systemd-unit.ts";
 
 const READY_MS = 300_000;
 const POLL_MS = 250;
-/** From this version on, systemd cannot start a unit that contains the control groups of pods. */
-const STRICT_SYSTEMD = 258;
 
 /** `script` is the path of this program. Resolves when the machine is ready. */
 export async function upgradeService(
@@ -22,7 +19,7 @@ export async function upgradeService(
   protection: Protection,
   dependencies: StepDependencies,
 ): Promise<void> {
-  const { say, clock } = dependencies;
+  const { say } = dependencies;
   const dataDir = process.getuid?.() === 0 ? serviceFolder() : undefined;
   if (dataDir === undefined)
     throw new ClusterError(
@@ -32,12 +29,7 @@ export async function upgradeService(
   const unit = upgradeUnit(readFileSync(path, "utf8"), script, protection);
   await replaceFileDurably(path, (file) => file.writeFile(unit));
   await systemctl("daemon-reload");
-  const version = Number(/\d+/.exec(await systemctl("--version"))?.[0]);
-  if (version >= STRICT_SYSTEMD && hasPodsInsideUnit()) {
-    say(`The pods restart once, because systemd ${version} needs other control groups for them`);
-    await systemctl("stop", SERVICE);
-  }
-  await keepPodsDuring(() => systemctl("restart", SERVICE), await readMainPid(), clock);
+  await systemctl("restart", SERVICE);
   await waitUntilReady(dataDir, dependencies);
   const actual = readKeptFlags(dataDir);
   for (const flag of ["firewall", "encrypt"] as const) {

@@ -53,7 +53,7 @@ export interface Heartbeat extends Envelope {
   readonly round: number;
   /**
    * True in the last heartbeat of a leader that resigns (resignation.ts). Followers then elect a
-   * new leader without waiting for their timeout. Older releases ignore this field.
+   * new leader without waiting for their timeout.
    */
   readonly resigns?: boolean;
 }
@@ -66,7 +66,7 @@ export interface HeartbeatResponse extends Envelope {
    * appends (idle-follower.ts).
    */
   readonly idle: boolean;
-  /** True if a write to this member's disk has taken an election timeout. Older releases never set it. */
+  /** True if a write to this member's disk has taken an election timeout. */
   readonly stalled?: boolean;
 }
 
@@ -77,20 +77,17 @@ export interface Vote extends Envelope {
   readonly lastTerm: Term;
   /** Whether the leader itself asked for this campaign. If so, leases do not block it (thesis §3.10). */
   readonly transfer: boolean;
-  /**
-   * The candidate's commit index and that entry's term. Both are 0 if the sender runs an older
-   * release.
-   */
+  /** The candidate's commit index and that entry's term. */
   readonly commit: LogIndex;
   readonly commitTerm: Term;
-  /** Identifies the candidate's process (J4 in rejoin-after-disk-loss.ts). Older releases send none. */
+  /** Identifies the candidate's process (J4 in rejoin-after-disk-loss.ts). */
   readonly runId?: number | undefined;
 }
 
 export interface VoteResponse extends Envelope {
   readonly kind: "vote-response" | "pre-vote-response";
   readonly granted: boolean;
-  /** The `runId` of the request. Older releases do not repeat it. */
+  /** The `runId` of the request. */
   readonly runId?: number | undefined;
 }
 

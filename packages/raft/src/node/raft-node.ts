@@ -49,11 +49,6 @@ export interface RaftNode {
    * the peer do not get through.
    */
   connectedMs(id: NodeId): number | undefined;
-  /**
-   * Whether a peer runs an older release, which stops at entries of an unknown kind. Undefined in
-   * the first seconds, until all peers have been reached.
-   */
-  hasOlderPeers(): boolean | undefined;
   /** Hands leadership to `target` (thesis §3.10). Resolves when `target` leads; rejects after an election timeout. */
   transferLeadership(target: NodeId): Promise<void>;
   /**

@@ -219,11 +219,6 @@ class Node implements RaftNode, MemberHost {
     return sinceMs === undefined ? undefined : clock.monotonicMs() - sinceMs;
   }
 
-  hasOlderPeers(): boolean | undefined {
-    const { transport } = this.dependencies;
-    return transport.hasOlderPeers ? transport.hasOlderPeers() : false;
-  }
-
   readIndex(): Promise<LogIndex> {
     if (this.#isStopped) return Promise.reject(new ReadIndexRefusedError("this member is closed"));
     this.#wakeSoon();

@@ -1,6 +1,6 @@
 /**
  * Receives snapshots from peers, one at a time. A snapshot may continue over a new
- * connection if its sender supports that.
+ * connection.
  *
  *     stream ──▶ the chunk that waits ──▶ the installer
  *
@@ -43,17 +43,14 @@ export class IncomingSnapshots {
         throw new Error(`an image of a later term than ${term} is being received`);
       }
       await this.#abortLastSnapshot(`member ${from.toString(16)} sends a new image`);
-      if (transfer === 0) await install(dataOf(chunks));
-      else this.#last = new IncomingSnapshot(header, { clock: this.#clock, install });
+      this.#last = new IncomingSnapshot(header, { clock: this.#clock, install });
     }
-    if (transfer > 0) {
-      const snapshot = this.#last?.is(header) ? this.#last : undefined;
-      if (!snapshot) {
-        const why = `image ${transfer} of term ${term} is no longer available, expected a new image`;
-        throw new RpcError(StatusCode.notFound, why);
-      }
-      yield* snapshot.receive(chunks);
+    const snapshot = this.#last?.is(header) ? this.#last : undefined;
+    if (!snapshot) {
+      const why = `image ${transfer} of term ${term} is no longer available, expected a new image`;
+      throw new RpcError(StatusCode.notFound, why);
     }
+    yield* snapshot.receive(chunks);
     yield { isProgress: false, receivedBytes: 0 };
   }
 
@@ -67,10 +64,6 @@ export class IncomingSnapshots {
     await last?.installed.catch(() => {}); // Its own stream reports the error.
     if (this.#last === last) this.#last = undefined;
   }
-}
-
-async function* dataOf(chunks: AsyncIterable<SnapshotChunk>): AsyncGenerator<Uint8Array> {
-  for await (const { data } of chunks) yield data;
 }
 
 class IncomingSnapshot {

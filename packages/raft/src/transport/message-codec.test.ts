@@ -17,7 +17,7 @@ const entry: fc.Arbitrary<Entry> = fc.record({
   kind: fc.constantFrom("normal" as const, "conf-change" as const),
   data,
 });
-const runId = fc.option(fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }), { nil: undefined });
+const runId = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER });
 const envelope = { from: id, to: id, term: counter };
 const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record({

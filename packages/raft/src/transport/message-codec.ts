@@ -184,7 +184,7 @@ function kindOf({ kind }: Message): number {
   }
 }
 
-/** Throws `RangeError` if a counter is not a safe integer or the kind is unknown. */
+/** Throws `RangeError` if a counter is not a safe integer, the kind is unknown, or a vote has no run id. */
 export function messageFromWire(wire: PeerMessage): Message {
   const { from, to } = wire;
   const term = checkTermOrIndex(wire.term, "term");
@@ -231,13 +231,13 @@ export function messageFromWire(wire: PeerMessage): Message {
       const { transfer } = wire;
       const commitTerm = checkTermOrIndex(wire.hintTerm, "hint term");
       const log = { lastIndex: index, lastTerm: logTerm, commit, commitTerm };
-      return { kind, from, to, term, transfer, ...log, runId: context || undefined };
+      return { kind, from, to, term, transfer, ...log, runId: checkRunId(context) };
     }
     case PeerMessageKind.VOTE_RESPONSE:
     case PeerMessageKind.PRE_VOTE_RESPONSE: {
       const isPreVote = wire.kind === PeerMessageKind.PRE_VOTE_RESPONSE;
       const kind = isPreVote ? "pre-vote-response" : "vote-response";
-      return { kind, from, to, term, granted: !wire.rejected, runId: context || undefined };
+      return { kind, from, to, term, granted: !wire.rejected, runId: checkRunId(context) };
     }
     case PeerMessageKind.PROPOSE:
       return { kind: "propose", from, to, term, data: wire.data };
@@ -251,4 +251,12 @@ export function messageFromWire(wire: PeerMessage): Message {
     default:
       throw new RangeError(`peer message of unknown kind ${wire.kind}`);
   }
+}
+
+/** Without this id, a vote for a former process could count (J4 in rejoin-after-disk-loss.ts). */
+function checkRunId(runId: number): number {
+  if (runId !== 0) return runId;
+  throw new RangeError(
+    "the vote is from a version before 0.3.0, expected 0.3.0 or later: stop all members, and start them with this version",
+  );
 }

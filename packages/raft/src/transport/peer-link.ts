@@ -18,7 +18,7 @@ import {
   sleep,
   untilAborted,
 } from "@sagong/base";
-import { type Channel, HealthCheckRequest, HealthService, RpcError, StatusCode } from "@sagong/rpc";
+import { type Channel, HealthCheckRequest, HealthService } from "@sagong/rpc";
 import type { Message } from "../core/message.ts";
 import type { NodeId } from "../core/types.ts";
 import { ENTRY_FORMAT } from "../storage/entry-format.ts";
@@ -67,8 +67,6 @@ export class PeerLink {
   /** Set while the peer accepts messages on both streams. */
   #connectedMs: number | undefined;
   #roundTripMs: number | undefined;
-  /** Whether the peer can resume snapshots. Undefined before the first stream. */
-  #resumesImages: boolean | undefined;
   #failures = 0;
   #disconnects = 0;
   readonly #backoff = new Backoff(RETRY);
@@ -100,19 +98,6 @@ export class PeerLink {
   /** The shortest round trip since the link last came up. Undefined before the first measurement. */
   get roundTripMs(): number | undefined {
     return this.#roundTripMs;
-  }
-
-  /** Whether a snapshot can continue after a broken connection. Peers of older releases do not support it. */
-  get resumesImages(): boolean {
-    return this.#resumesImages ?? false;
-  }
-
-  /**
-   * Whether the peer ran an older release when it was last connected. Undefined if the peer has
-   * never been connected. Older peers do not report their version.
-   */
-  get isOlder(): boolean | undefined {
-    return this.#resumesImages === undefined ? undefined : !this.#resumesImages;
   }
 
   get sentBytes(): number {
@@ -202,11 +187,10 @@ export class PeerLink {
     const unanswered = new Set([this.#control, this.#bulk]);
     const read = async (stream: PeerStream): Promise<void> => {
       for await (const ack of stream.open(hello, this.#closing.signal)) {
-        // A peer of an older release accepts everybody, so this end must check, too.
+        // A peer of version 0.3.0 accepts everybody, so this end must check, too.
         if (check && !ack.removed) await check.accept(ack.description);
         if (over.signal.aborted) return;
         if (ack.removed) return this.#dependencies.onRemoved();
-        this.#resumesImages = ack.resumesImages;
         if (unanswered.delete(stream) && unanswered.size === 0) this.#onConnected(over.signal);
       }
     };
@@ -238,7 +222,8 @@ export class PeerLink {
       const request = HealthCheckRequest.create();
       const options = { signal, timeoutMs: PROBE_MS };
       const check = this.#control.channel.unary(HealthService.methods.check, request, options);
-      if (await waitForAnswer(check)) {
+      // A failed probe only lacks a figure: the streams report a broken link.
+      if (await check.catch(() => undefined)) {
         const tookMs = clock.monotonicMs() - startedMs;
         this.#roundTripMs = shortestMs = Math.min(shortestMs, tookMs);
         onRoundTrip(tookMs / 1_000);
@@ -251,16 +236,6 @@ export class PeerLink {
 /** Whether the message has entries. A commit notice counts, because it must follow its appends. */
 function isBulk({ kind }: Message): boolean {
   return kind === "append" || kind === "commit" || kind === "propose";
-}
-
-/** Whether the peer answered at all. Older peers do not have this method, but their refusal is an answer, too. */
-async function waitForAnswer(call: Promise<unknown>): Promise<boolean> {
-  try {
-    await call;
-    return true;
-  } catch (error) {
-    return error instanceof RpcError && error.code === StatusCode.unimplemented;
-  }
 }
 
 function shouldLog(failures: number): boolean {

@@ -70,29 +70,6 @@ function startMember(peerUrl: string, logger: Logger = silentLogger) {
   return { transport, received, events };
 }
 
-describe("RpcTransport.hasOlderPeers()", () => {
-  const peer = (ack: Partial<ExchangeAck>) =>
-    serve([
-      implement(PeerService, {
-        async *exchange(batches) {
-          yield ExchangeAck.create(ack);
-          for await (const _batch of batches);
-        },
-        // oxlint-disable-next-line require-yield
-        async *installSnapshot() {},
-      }),
-    ]);
-
-  it.each([
-    [{ resumesImages: true }, false],
-    [{}, true], // An older peer that does not report its version.
-  ])("checks a peer whose handshake is %j, and returns %j", async (ack, expected) => {
-    const { transport } = startMember(await peer(ack));
-    expect(transport.hasOlderPeers()).toBeUndefined();
-    await vi.waitFor(() => expect(transport.hasOlderPeers()).toBe(expected));
-  });
-});
-
 describe("RpcTransport, receiving", () => {
   let channel: Channel;
   let warnings: Record<string, unknown>[];
@@ -171,6 +148,18 @@ describe("RpcTransport, receiving", () => {
     await expect(exchange({ format: 0 }).responses.next()).rejects.toThrow(
       "the peer's log entries have format 0, this member's have 2",
     );
+    expect(received).toEqual([]);
+  });
+
+  it("refuses the vote of a version before 0.3.0, and tells both members", async () => {
+    const { call, responses } = exchange();
+    await responses.next();
+    await call.send(
+      encodeMessages([{ kind: "vote-response", from: 2n, to: 1n, term: 1, granted: true }]),
+    );
+    const error = "a version before 0.3.0, expected 0.3.0 or later";
+    await expect(responses.next()).rejects.toThrow(error);
+    expect(warnings).toContainEqual({ peer: "2", error: expect.stringContaining(error) });
     expect(received).toEqual([]);
   });
 

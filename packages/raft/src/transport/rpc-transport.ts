@@ -59,11 +59,6 @@ const PEER_PATIENCE: ChannelTimeouts = { connectMs: 3_000, silenceMs: 2_000, ans
  */
 const PARTING_MS = 5_000;
 /**
- * Time after the start within which peers are expected. A peer that is not reached by then counts
- * as down.
- */
-const MEETING_MS = 3_000;
-/**
  * Maximum number of peers. Once this limit is reached, unknown members are not added. etcd
  * recommends at most seven members.
  */
@@ -125,7 +120,6 @@ export class RpcTransport implements Transport {
    */
   #transfers = 0;
   #isClosed = false;
-  #startedMs = 0;
   #dropped = 0;
 
   constructor(options: RpcTransportOptions, dependencies: RpcTransportDependencies) {
@@ -140,7 +134,6 @@ export class RpcTransport implements Transport {
 
   start(receiver: TransportReceiver): void {
     this.#receiver = receiver;
-    this.#startedMs = this.#dependencies.clock.monotonicMs();
     for (const peer of this.#options.peers) this.#connect(peer, receiver);
   }
 
@@ -232,23 +225,14 @@ export class RpcTransport implements Transport {
     return RECONNECT_ROUND_TRIPS * (this.#links.get(peer)?.link.roundTripMs ?? 0);
   }
 
-  hasOlderPeers(): boolean | undefined {
-    const older = [...this.#links.values()].map(({ link }) => link.isOlder);
-    if (older.includes(true)) return true;
-    const isStarting = this.#dependencies.clock.monotonicMs() - this.#startedMs < MEETING_MS;
-    return isStarting && older.includes(undefined) ? undefined : false;
-  }
-
   async sendSnapshot(snapshot: OutgoingSnapshot, signal: AbortSignal): Promise<void> {
     const { from, to, term, metadata, chunks } = snapshot;
     const { clusterId } = this.#options;
-    const resumes = this.#linkTo(to).resumesImages;
-    const transfer = resumes ? ++this.#transfers : 0;
+    const transfer = ++this.#transfers;
     const common = { clusterId, from, to, term, transfer, resumed: false };
     const header = { ...common, snapshot: snapshotToMessage(metadata) };
     const open = (until: AbortSignal): SnapshotCall =>
       this.#linkTo(to).bulkChannel.duplex(PeerService.methods.installSnapshot, { signal: until });
-    if (!resumes) return await sendInSingleStream(open(signal), header, chunks);
     const { clock, logger } = this.#dependencies;
     const onBreak = (error: unknown): void => {
       logger.warn("sending an image was interrupted: it continues when the peer can be reached", {
@@ -323,6 +307,8 @@ export class RpcTransport implements Transport {
     try {
       message = messageFromWire(wire);
     } catch (error) {
+      const fields = { peer: wire.from.toString(16), error: errorText(error) };
+      this.#dependencies.logger.warn("refused a message of a peer", fields);
       throw new RpcError(StatusCode.invalidArgument, errorText(error), { cause: error });
     }
     const { from, to } = message;
@@ -423,26 +409,4 @@ function checkFormat(format: number): void {
 
 function envelopeOf(header: SnapshotHeader): { from: NodeId; to: NodeId; term: number } {
   return { from: header.from, to: header.to, term: checkTermOrIndex(header.term, "term") };
-}
-
-/**
- * Sends a snapshot in a single stream, for peers that cannot resume a transfer. A broken connection
- * ends the transfer.
- */
-async function sendInSingleStream(
-  call: SnapshotCall,
-  header: SnapshotHeader,
-  chunks: AsyncIterable<Uint8Array>,
-): Promise<void> {
-  const last = false;
-  try {
-    await call.send({ header, data: new Uint8Array(0), last });
-    for await (const data of chunks) await call.send({ header: undefined, data, last });
-    call.end();
-    for await (const _result of call.responses) return;
-    throw new Error("the peer ended the stream without a result");
-  } finally {
-    // If the snapshot failed on this side, the peer still waits for the rest.
-    call.cancel();
-  }
 }

@@ -19,11 +19,6 @@ export interface Transport {
   reachableSinceMs(peer: NodeId): number | undefined;
   /** The time that a living peer needs to replace a broken connection. Default: 0. */
   reconnectMs?(peer: NodeId): number;
-  /**
-   * Whether a peer runs an older release, which stops at entries of an unknown kind. Undefined
-   * until all peers have been reached. Default: no older peers.
-   */
-  hasOlderPeers?(): boolean | undefined;
   /** Resolves when the peer has installed the snapshot; rejects if it has not, for any reason. */
   sendSnapshot(snapshot: OutgoingSnapshot, signal: AbortSignal): Promise<void>;
   close(): Promise<void>;
@@ -70,7 +65,7 @@ export type IncomingSnapshot = OutgoingSnapshot;
 
 /** Lets the owner refuse a peer that has the right cluster id. Both ends of each stream are checked. */
 export interface PeerCheck {
-  /** Resolves to what a peer's `accept` gets. Streams wait for it. Older releases send no bytes. */
+  /** Resolves to what a peer's `accept` gets. Streams wait for it. Version 0.3.0 sends no bytes. */
   describe(): Promise<Uint8Array>;
   /** Rejects with the reason if the peer is refused. No message is exchanged before it resolves. */
   accept(description: Uint8Array): Promise<void>;

@@ -105,8 +105,7 @@ describe("planServers()", () => {
 
 describe("planSetUp()", () => {
   const SECURED = "command=--firewall--encrypt";
-  const archives = { version: "0.1.0", archs: ["x64"], isFirstRelease: false, packages: [] };
-  const first = { ...archives, isFirstRelease: true };
+  const archives = { version: "0.3.0", archs: ["x64"], packages: [] };
   const added = [server(9, "optional=libatomic1", "optional=wireguard-tools")];
   const existing = (line: string) => ({ ...cluster(3), ...server(1, line) });
   const plan = (request: Partial<SetUpRequest>) =>
@@ -122,8 +121,7 @@ describe("planSetUp()", () => {
       ["--firewall", "--encrypt"],
       ["wireguard-tools"],
     ],
-    ["an open cluster", { cluster: existing("release=first") }, OPEN, []],
-    ["the first release's archive", { archives: first }, [], []],
+    ["an open cluster", { cluster: existing("") }, OPEN, []],
     [
       "Node 26",
       { cluster: existing(""), archives: { ...archives, packages: ["libatomic1"] } },
@@ -138,15 +136,16 @@ describe("planSetUp()", () => {
     });
   });
 
-  it("adds a server to servers with 0.1.0, but not to those with another version", () => {
+  it("adds a server to servers with 0.3.0, but not to those with another version", () => {
     const obstacles = (version: string) =>
       plan({
-        archives: { ...archives, version: "0.2.0" },
+        archives: { ...archives, version: "0.5.0" },
         cluster: existing(`version=sagong ${version} (Kubernetes 1.36.0)`),
       }).obstacles;
-    expect(obstacles("0.1.0")).toEqual([]);
-    expect(obstacles("0.0.9")[0]).toContain("add --upgrade-servers");
-    expect(obstacles("0.3.0")[0]).toContain("install 0.3.0 here");
+    expect(obstacles("0.3.0")).toEqual([]);
+    expect(obstacles("0.2.0")[0]).toContain("has Sagong 0.2.0, expected 0.3.0 or later");
+    expect(obstacles("0.4.0")[0]).toContain("add --upgrade-servers");
+    expect(obstacles("0.6.0")[0]).toContain("install 0.6.0 here");
   });
 
   it("resumes --secure with the stopped server, and skips the finished one", () => {
@@ -157,11 +156,6 @@ describe("planSetUp()", () => {
     }));
     const { upgraded } = plan({ cluster: existing(SECURED), added: [], members, secure: true });
     expect(upgraded.map(({ node }) => node.name)).toEqual(["s3", "s2"]);
-  });
-
-  it("refuses the first release's archive for --secure, and for a later build of its version", () => {
-    expect(plan({ archives: first, secure: true }).obstacles[0]).toContain("no firewall");
-    expect(plan({ archives: first, cluster: existing("") }).obstacles[0]).toContain("later build");
   });
 });
 

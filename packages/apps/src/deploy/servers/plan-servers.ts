@@ -109,6 +109,9 @@ export function formatPlannedServer({
   return `  ${destination}: install Sagong${packages}; ${removal}${role} as ${name}${address === undefined ? "" : ` at ${address}`}`;
 }
 
+/** The oldest version that runs beside this one. */
+export const VERSION_MIN = "0.3.0";
+
 /** Negative if `one` is older. A pre-release is older than its release. */
 export function compareVersions(one: string, other: string): number {
   const split = (version: string): readonly string[] => version.split(/-(.*)/);

@@ -10,6 +10,7 @@ import {
   type NewServer,
   type PlannedServer,
   planServers,
+  VERSION_MIN,
 } from "./plan-servers.ts";
 import { ARCHIVE_ADVICE, type ServerArchives } from "./server-archive.ts";
 import { SECURE_FLAGS, secureFlagsOf, type ServerFacts } from "./server-facts.ts";
@@ -65,8 +66,7 @@ export function planSetUp(request: SetUpRequest): SetUpPlan {
   return { servers, flags, upgraded, lines, obstacles: found };
 }
 
-function chooseFlags({ cluster, archives, secure }: SetUpRequest): readonly string[] {
-  if (archives.isFirstRelease) return [];
+function chooseFlags({ cluster, secure }: SetUpRequest): readonly string[] {
   // A new server of an open cluster is like the others, until --secure changes them all.
   const wanted = cluster && !secure ? secureFlagsOf(cluster.facts) : SECURE_FLAGS;
   return SECURE_FLAGS.map((flag) => (wanted.includes(flag) ? flag : flag.replace("--", "--no-")));
@@ -93,11 +93,7 @@ function formatUpgrade({ destination, facts }: Member, { archives, secure }: Set
   return `  ${destination}: ${steps.join("; ")}`;
 }
 
-function describeSecurity({ cluster, archives }: SetUpRequest): readonly string[] {
-  if (archives.isFirstRelease)
-    return [
-      "This archive has no firewall and no encryption. Open only ports 22, 80 and 443 to everyone: the cluster's DNS, metrics and tunnel for pods have no authentication.",
-    ];
+function describeSecurity({ cluster }: SetUpRequest): readonly string[] {
   const workers = cluster?.nodes.filter((node) => !node.isControlPlane && !node.isEncrypted) ?? [];
   return [
     "A firewall closes Sagong's own ports to strangers: the API (6443), the store, the node agent, DNS, metrics and the pods' tunnel.",
@@ -114,9 +110,7 @@ function findArchiveObstacles(
   request: SetUpRequest,
   upgraded: readonly Member[],
 ): readonly string[] {
-  const { cluster, added, archives, secure } = request;
-  if (secure && archives.isFirstRelease)
-    return ["--secure: this archive has no firewall and no encryption, expected a later build"];
+  const { cluster, added, archives } = request;
   const foreign = [...upgraded, ...added]
     .filter(({ facts }) => !archives.archs.includes(facts.arch))
     .map(
@@ -136,15 +130,15 @@ function findArchiveObstacles(
 
 function findVersionConflict(
   facts: ServerFacts,
-  { version, isFirstRelease }: SetUpRequest["archives"],
+  { version }: SetUpRequest["archives"],
   isUpgraded: boolean,
 ): string | undefined {
   const { version: own = version } = facts;
   const order = compareVersions(own, version);
   if (order > 0) return `Sagong ${own}, which is newer than ${version}; install ${own} here`;
-  if (isFirstRelease && !facts.isFirstRelease)
-    return `a later build of Sagong ${own} than the archive; remove --archive`;
-  // This version runs beside 0.1.0. Replacing a lost server must not restart the two that remain.
-  if (order === 0 || isUpgraded || own === "0.1.0") return undefined;
+  if (compareVersions(own, VERSION_MIN) < 0)
+    return `Sagong ${own}, expected ${VERSION_MIN} or later; run \`sagong deploy --upgrade-servers\` with Sagong ${VERSION_MIN} first`;
+  // Replacing a lost server must not restart the two that remain.
+  if (order === 0 || isUpgraded || own === VERSION_MIN) return undefined;
   return `Sagong ${own}, and a new server would get ${version}; add --upgrade-servers`;
 }

@@ -12,6 +12,7 @@ import {
   NODE_PACKAGES_FILE,
   writeArchive,
 } from "@sagong/orchestrator/archive";
+import { compareVersions, VERSION_MIN } from "./plan-servers.ts";
 
 export interface ArchiveChoice {
   /** An archive of `npm run release`, or its folder. Default: this program. */
@@ -22,8 +23,6 @@ export interface ArchiveChoice {
 
 export interface ServerArchives {
   readonly version: string;
-  /** The first release lacks `--firewall`, `--encrypt` and `upgrade --service`. */
-  readonly isFirstRelease: boolean;
   /** Debian's packages that its Node needs. */
   readonly packages: readonly string[];
   /** The processors for which there is an archive. */
@@ -53,7 +52,6 @@ export function chooseArchives({ archive, serverNode }: ArchiveChoice): ServerAr
   let written: Promise<string> | undefined;
   return {
     version: SAGONG_VERSION,
-    isFirstRelease: false,
     packages: node.packages,
     archs: [node.arch],
     files: async () => {
@@ -81,13 +79,13 @@ function findArchives(path: string): ServerArchives {
     throw refusal("expected sagong-VERSION-linux-ARCH.tar.gz, or its folder");
   if (others.length > 0)
     throw refusal(`expected one version, found ${[version, ...others].join(", ")}`);
+  if (compareVersions(version, VERSION_MIN) < 0)
+    throw refusal(`it has Sagong ${version}, expected ${VERSION_MIN} or later`);
   const lacking = COMPANIONS.find((name) => !existsSync(join(folder, name)));
   if (lacking !== undefined) throw refusal(`expected ${lacking} beside the archive`);
-  const packages = found.map(({ name }) => readNodePackages(join(folder, name)));
   return {
     version,
-    isFirstRelease: packages.includes(undefined),
-    packages: packages.flatMap((names) => names ?? []),
+    packages: found.flatMap(({ name }) => readNodePackages(join(folder, name))),
     archs: found.map(({ arch }) => arch),
     files: (arch) =>
       Promise.resolve(withCompanions(join(folder, `sagong-${version}-linux-${arch}.tar.gz`))),
@@ -95,14 +93,14 @@ function findArchives(path: string): ServerArchives {
   };
 }
 
-/** Undefined if the archive lacks the file. The installer refuses a damaged archive. */
-function readNodePackages(archive: string): readonly string[] | undefined {
+/** Empty for a damaged archive, which the installer refuses. */
+function readNodePackages(archive: string): readonly string[] {
   const file = `${basename(archive, ".tar.gz")}/${NODE_PACKAGES_FILE}`;
-  const { error, status, stdout } = spawnSync("tar", ["-xzOf", resolve(archive), file], {
+  const { error, stdout } = spawnSync("tar", ["-xzOf", resolve(archive), file], {
     encoding: "utf8",
   });
   if (error) throw new CommandError(`cannot read ${archive} with tar: ${error.message}`);
-  return status === 0 ? (stdout.match(/\S+/g) ?? []) : undefined;
+  return stdout.match(/\S+/g) ?? [];
 }
 
 function withCompanions(archive: string): readonly string[] {

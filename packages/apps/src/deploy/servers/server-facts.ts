@@ -21,8 +21,6 @@ export interface ServerFacts {
   readonly ports: readonly number[];
   /** Version of the installed Sagong. */
   readonly version: string | undefined;
-  /** See `ServerArchives`. */
-  readonly isFirstRelease: boolean;
   readonly dataDir: string;
   /** The service's flags about ports, encryption and host processes. Undefined without a service. */
   readonly serviceFlags: string | undefined;
@@ -72,7 +70,6 @@ export function parseServerFacts(output: string): ServerFacts {
     }),
     ports: all("port").map((hex) => Number.parseInt(hex, 16)),
     version: /^sagong (\S+)/.exec(one("version") ?? "")?.[1],
-    isFirstRelease: one("release") === "first",
     dataDir: one("data") ?? "",
     serviceFlags: one("command"),
     isRunning: Number(one("pid")) > 0,

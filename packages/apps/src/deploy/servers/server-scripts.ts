@@ -5,7 +5,6 @@
 import { WIREGUARD_PORT } from "@sagong/api/extensions";
 import { quoteIfNeeded, shellQuoted } from "@sagong/base";
 import { REMOVE_TREE_SHELL } from "@sagong/base/real";
-import { NODE_PACKAGES_FILE } from "@sagong/orchestrator/archive";
 import { SERVICE } from "@sagong/orchestrator/service";
 
 /** Working folder of the service. Commands for operators are typed here. */
@@ -78,7 +77,6 @@ for folder in /usr/local /var/lib; do echo "free=$(free_kib $folder) $folder"; d
 sed -n 's/^ *[0-9]*: [0-9A-F]*:\\([0-9A-F]*\\) [0-9A-F:]* 0A .*/port=\\1/p' /proc/net/tcp /proc/net/tcp6 2>/dev/null || true
 sed -n 's/^  "version": "\\(.*\\)",$/version=sagong \\1/p' ${PROGRAM_DIR}/package.json 2>/dev/null ||
   ! has sagong || echo "version=$(sagong --version)"
-[ -e ${PROGRAM_DIR}/${NODE_PACKAGES_FILE} ] || echo release=first
 echo "data=$data"
 [ ! -s ${UNIT} ] || echo "command=$(sed -n 's/^ExecStart=//p' ${UNIT} | tr ' ' '\\n' | grep -e -public-ports -e -host-processes -e '-firewall"*$' -e '-encrypt"*$' -e '^"never"' | tr -d '"\\n')"
 [ ! -s "$data/cluster.json" ] || echo "record=$(cat "$data/cluster.json")"
@@ -194,13 +192,9 @@ export function operatorScript(words: readonly string[]): string {
   { printf '%s\\n' "$output" >&2; exit 1; }`;
 }
 
-/** The user has already agreed to the loss of its volumes. Earlier versions lack `--yes`. */
+/** The user has already agreed to the loss of its volumes. */
 export function removeNodeScript(name: string): string {
-  return `${COMMON}if sagong node remove --help | grep -q -e --yes; then
-${operatorScript(["node", "remove", name, "--yes"])}
-else
-${operatorScript(["node", "remove", name])}
-fi`;
+  return operatorScript(["node", "remove", name, "--yes"]);
 }
 
 function nodeScript(program: string, args: readonly string[]): string {

@@ -41,7 +41,7 @@ export async function inspectMembers(
 
 export async function upgradeServers(
   upgraded: readonly Member[],
-  { cluster, members, archives, secure }: SetUpRequest & { readonly cluster: ReachedCluster },
+  { cluster, members, secure }: SetUpRequest & { readonly cluster: ReachedCluster },
   context: SurveyContext,
 ): Promise<void> {
   const { pool, progress } = context;
@@ -56,12 +56,6 @@ export async function upgradeServers(
   await progress.step("Saving the store", () =>
     cluster.ssh.runScript("save the store", save, { changes }),
   );
-  if (archives.isFirstRelease) {
-    await progress.step("Restarting the components of one server after another", () =>
-      cluster.ssh.runScript("upgrade", operatorScript(["upgrade"]), { changes }),
-    );
-    return;
-  }
   const restart = operatorScript(["upgrade", "--service", ...(secure ? SECURE_FLAGS : [])]);
   let previous = members.find(({ node }) => !upgraded.some((one) => one.node === node));
   for (const member of upgraded) {

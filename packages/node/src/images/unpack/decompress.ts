@@ -3,7 +3,6 @@ import { pipeline, Readable, type Transform } from "node:stream";
 import * as zlib from "node:zlib";
 import { errorText } from "@sagong/base";
 import { ImageError } from "../image-error.ts";
-import { zstdFrames } from "./zstd-frames.ts";
 
 const GZIP = [0x1f, 0x8b];
 const ZSTD = [0x28, 0xb5, 0x2f, 0xfd];
@@ -25,7 +24,7 @@ export async function* decompress(
     if (startsWithBytes(GZIP))
       yield* pipeThrough(whole, zlib.createGunzip({ chunkSize: CHUNK_BYTES }));
     else if (!startsWithBytes(ZSTD)) yield* whole;
-    else yield* decompressZstd(whole);
+    else yield* pipeThrough(whole, zlib.createZstdDecompress({ chunkSize: CHUNK_BYTES }));
   } catch (error) {
     // zlib's own errors mean that the data is invalid. Other errors come from the source or the
     // reader.
@@ -41,16 +40,6 @@ async function* pipeThrough(
   // A failure destroys `transform` with the same error, which its reader receives.
   pipeline(Readable.from(source, { objectMode: false }), transform, () => undefined);
   yield* transform as AsyncIterable<Uint8Array>;
-}
-
-async function* decompressZstd(
-  source: AsyncIterable<Uint8Array>,
-): AsyncGenerator<Uint8Array, void, undefined> {
-  for await (const frame of zstdFrames(source)) {
-    // For a small frame, a stream would cost more than the decoding.
-    if (Buffer.isBuffer(frame)) yield zlib.zstdDecompressSync(frame);
-    else yield* pipeThrough(frame, zlib.createZstdDecompress({ chunkSize: CHUNK_BYTES }));
-  }
 }
 
 function isFormatError(error: unknown): boolean {

@@ -2,23 +2,22 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { addContainerGroup, PodCgroups } from "./pod-cgroups.ts";
+import { addContainerGroup } from "./pod-cgroups.ts";
 
-it("sets memory.oom.group only on container cgroups, even if an older agent created the parents", () => {
+it("sets memory.oom.group only on container cgroups", () => {
   const root = mkdtempSync(join(tmpdir(), "sagong-pod-groups-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const places = ["top", "top/besteffort", "top/besteffort/podu", "top/besteffort/podu/c"];
-  for (const [i, place] of places.entries()) {
+  for (const place of places) {
     mkdirSync(join(root, place), { recursive: true });
     writeFileSync(join(root, place, "cgroup.controllers"), "cpu memory\n");
-    writeFileSync(join(root, place, "memory.oom.group"), i < 3 ? "1" : "0");
+    writeFileSync(join(root, place, "memory.oom.group"), "0");
   }
   const recordOf = (name: string, place: string): string => {
     mkdirSync(join(root, name));
     writeFileSync(join(root, name, "groups"), `${join(root, place)}\n`);
     return join(root, name);
   };
-  PodCgroups.open(recordOf("agent", "top"), undefined);
   const podFolder = recordOf("pod", "top/besteffort/podu");
   mkdirSync(join(root, "container"));
   addContainerGroup(join(root, "container"), { podFolder, id: "c", limits: {} });

@@ -47,11 +47,7 @@ export class PodCgroups {
   /** Returns the groups, or the reason why this machine does not support them. */
   static open(rootDir: string, facts: CgroupFacts | undefined): PodCgroups | string {
     const before = readGroup(rootDir); // Pods may still run in the group of a previous agent.
-    if (before?.folders.every((folder) => existsSync(folder))) {
-      // Agents before 0.2 enabled memory.oom.group for these groups.
-      for (const group of [before, ...qosAndPodGroups(before)]) group.setOomGroup(false);
-      return new PodCgroups(before);
-    }
+    if (before?.folders.every((folder) => existsSync(folder))) return new PodCgroups(before);
     const name = `sagong-${createHash("sha256").update(rootDir).digest("hex").slice(0, 12)}`;
     const found = makeTopGroup(facts, name);
     if ("error" in found) return found.error;

@@ -52,10 +52,7 @@ export interface OciRecord extends ContainerRecord {
   /** Folder with `upper` and `work`, if they outlive the container. */
   readonly keptFiles?: string | undefined;
   readonly stopSignal: NodeJS.Signals;
-  /**
-   * The process that monitors the container. Sagong 0.1 ends a container if it does not find this
-   * process, so the field must be current for a downgrade.
-   */
+  /** The process that monitors the container. */
   readonly monitor?: ProcessIdentity | undefined;
   /** The container's first process. */
   readonly child?: ProcessIdentity | undefined;
