@@ -5,10 +5,8 @@ import {
   concatBytes,
   decodeUtf8,
   encodeUtf8,
-  fromHex,
   prefixEnd,
   startsWithBytes,
-  toHex,
   uninitializedBytes,
 } from "./bytes.ts";
 
@@ -31,16 +29,6 @@ describe("bytes", () => {
     const buffer = Buffer.from("ab");
     expect(prefixEnd(buffer)).toEqual(bytes(0x61, 0x63));
     expect(buffer.toString()).toBe("ab");
-  });
-
-  it("toHex() and fromHex() are inverses, and fromHex() rejects invalid input", async () => {
-    await fc.assert(
-      fc.property(fc.uint8Array(), (value) => {
-        expect(fromHex(toHex(value))).toEqual(Uint8Array.from(value));
-      }),
-    );
-    expect(fromHex("0")).toBeUndefined();
-    expect(fromHex("zz")).toBeUndefined();
   });
 
   it("encodeUtf8() matches Buffer, including for lone surrogates", async () => {

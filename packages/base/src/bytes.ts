@@ -1,6 +1,6 @@
 /**
  * Operations on byte strings without Node's Buffer, so that pure code can use them: order,
- * prefixes, hexadecimal, UTF-8. Bytes are compared as unsigned numbers, like etcd's keys.
+ * prefixes, UTF-8. Bytes are compared as unsigned numbers, like etcd's keys.
  */
 
 // Browsers and Node both have these two classes. Importing their type packages would make the whole
@@ -94,24 +94,6 @@ export function prefixEnd(prefix: Uint8Array): Uint8Array {
     }
   }
   return new Uint8Array(1);
-}
-
-const HEX_DIGITS = "0123456789abcdef";
-
-export function toHex(bytes: Uint8Array): string {
-  let text = "";
-  for (const byte of bytes) text += HEX_DIGITS.charAt(byte >> 4) + HEX_DIGITS.charAt(byte & 15);
-  return text;
-}
-
-/** Parses pairs of hexadecimal digits. Returns undefined if `text` contains anything else. */
-export function fromHex(text: string): Uint8Array | undefined {
-  if (text.length % 2 !== 0 || !/^[0-9a-fA-F]*$/.test(text)) return undefined;
-  const bytes = new Uint8Array(text.length / 2);
-  for (let i = 0; i < bytes.length; i++) {
-    bytes[i] = Number.parseInt(text.slice(2 * i, 2 * i + 2), 16);
-  }
-  return bytes;
 }
 
 /** UTF-8 of `text`; a lone surrogate becomes U+FFFD (WHATWG Encoding, "TextEncoder"). */

@@ -1,28 +1,33 @@
 /** Go's durations, as used in flags (`time.ParseDuration`). */
-const UNIT_NS: Readonly<Record<string, number>> = {
-  ns: 1,
-  us: 1e3,
-  µs: 1e3, // U+00B5, the micro sign
-  μs: 1e3, // U+03BC, the Greek letter
-  ms: 1e6,
-  s: 1e9,
-  m: 60e9,
-  h: 3600e9,
+const UNIT_NS: Readonly<Record<string, bigint>> = {
+  ns: 1n,
+  us: 1_000n,
+  µs: 1_000n, // U+00B5, the micro sign
+  μs: 1_000n, // U+03BC, the Greek letter
+  ms: 1_000_000n,
+  s: 1_000_000_000n,
+  m: 60_000_000_000n,
+  h: 3_600_000_000_000n,
 };
 
-/** Milliseconds of `1h2m`, `1.5s`, `300ms`, …; undefined if `text` is not a duration. */
-export function parseDurationMs(text: string): number | undefined {
+/** Nanoseconds of `1h2m`, `-1.5s`, `300ms`, …; undefined if `text` is not a duration. */
+export function parseDurationNs(text: string): bigint | undefined {
   const [, sign = "", amounts = ""] = /^([+-]?)(.+)$/.exec(text) ?? [];
-  if (amounts === "0") return 0;
-  const part = /(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h)/y;
-  let totalNs = 0;
-  while (part.lastIndex < amounts.length) {
-    const [, amount = "", unit = ""] = part.exec(amounts) ?? [];
-    if (unit === "") return undefined;
-    totalNs += Number(amount) * (UNIT_NS[unit] ?? Number.NaN);
-  }
-  if (amounts === "") return undefined;
-  return (sign === "-" ? -totalNs : totalNs) / 1e6;
+  if (amounts === "0") return 0n;
+  const part = /(\d*)(?:\.(\d*))?(ns|us|µs|μs|ms|s|m|h)/y;
+  let total = 0n;
+  do {
+    const [, whole = "", fraction = "", unit = ""] = part.exec(amounts) ?? [];
+    const scale = UNIT_NS[unit];
+    if (scale === undefined || whole + fraction === "") return undefined;
+    total += (BigInt(whole + fraction) * scale) / 10n ** BigInt(fraction.length);
+  } while (part.lastIndex < amounts.length);
+  return sign === "-" ? -total : total;
+}
+
+export function parseDurationMs(text: string): number | undefined {
+  const totalNs = parseDurationNs(text);
+  return totalNs === undefined ? undefined : Number(totalNs) / 1e6;
 }
 
 const DAY_MS = 86_400_000;

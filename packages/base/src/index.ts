@@ -36,10 +36,8 @@ export {
   EMPTY_BYTES,
   encodeUtf8,
   equalBytes,
-  fromHex,
   prefixEnd,
   startsWithBytes,
-  toHex,
   uninitializedBytes,
 } from "./bytes.ts";
 export { crc32c } from "./crc32c.ts";
@@ -55,7 +53,7 @@ export { joinComponents, splitComponents } from "./component-arguments.ts";
 export { escapeKeepingColours, escapeLine, escapeText } from "./terminal-text.ts";
 export { shellQuoted, quoteIfNeeded } from "./shell-word.ts";
 export { parseGoBoolean } from "./go-boolean.ts";
-export { parseDurationMs, parsePeriodMs } from "./go-duration.ts";
+export { parseDurationMs, parseDurationNs, parsePeriodMs } from "./go-duration.ts";
 export { formatCount } from "./counted.ts";
 export { hostAndPort, urlHost } from "./host-and-port.ts";
 // Objects and collections

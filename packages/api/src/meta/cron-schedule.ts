@@ -3,6 +3,8 @@
  * messages are those of robfig/cron's ParseStandard, which Kubernetes uses.
  */
 
+import { parseDurationMs } from "@sagong/base";
+
 export interface CronSchedule {
   /** The matching values of each field. */
   readonly minutes: ReadonlySet<number>;
@@ -52,7 +54,6 @@ const DESCRIPTORS: ReadonlyMap<string, string> = new Map([
 
 const EVERY = "@every ";
 const TIME_ZONE = /^(?:CRON_)?TZ=(\S*)\s+/;
-const GO_DURATION = /^[+-]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/;
 
 /** Parses a schedule. Throws `CronError`. */
 export function parseCronSchedule(text: string): ParsedSchedule {
@@ -76,7 +77,7 @@ function parseDescriptor(spec: string): ParsedSchedule {
   if (fields !== undefined) return { type: "fields", schedule: parseFields(fields) };
   if (!spec.startsWith(EVERY)) throw new CronError(`unrecognized descriptor: ${spec}`);
   const interval = spec.slice(EVERY.length);
-  if (GO_DURATION.test(interval)) return { type: "every", interval };
+  if (parseDurationMs(interval) !== undefined) return { type: "every", interval };
   const why = `time: invalid duration ${JSON.stringify(interval)}`;
   throw new CronError(`failed to parse duration ${spec}: ${why}`);
 }

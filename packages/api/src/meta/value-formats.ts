@@ -3,6 +3,7 @@
  * (k8s.io/apiextensions-apiserver/pkg/apiserver/validation/formats.go,
  * k8s.io/kube-openapi/pkg/validation/strfmt).
  */
+import { parseDurationMs } from "@sagong/base";
 import { requestUriError } from "../meta/request-uri.ts";
 import { ipFamilyOf } from "../meta/ip-address.ts";
 import { parseRange } from "../meta/ip-range.ts";
@@ -91,7 +92,7 @@ const UNITS = /^(?:ns|us|µs|ms|s|m|h|hr|d|w|wk|(?:nano|micro|milli|sec|min|hour
 
 /** Accepts Go's format, `1h30m`, and Scala's, `3 days`. */
 function isDuration(text: string): boolean {
-  if (/^[-+]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/.test(text)) return true;
+  if (parseDurationMs(text) !== undefined) return true;
   return [...text.matchAll(/\d\s*([A-Za-zµ]+)/g)].some(([, unit = ""]) => UNITS.test(unit));
 }
 

@@ -1,32 +1,18 @@
 /** The timeout of a request. The client chooses it, up to the server's maximum. */
 import { ApiError, badRequest } from "@sagong/api";
-import type { Clock } from "@sagong/base";
+import { type Clock, parseDurationMs } from "@sagong/base";
 import type { RequestUrl } from "./request-info.ts";
-
-const UNITS_MS: Readonly<Record<string, number>> = {
-  ns: 1e-6,
-  us: 1e-3,
-  µs: 1e-3,
-  ms: 1,
-  s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
-};
 
 /** Timeout from `?timeout=32s`. Throws `ApiError` BadRequest if it is not a Go duration. */
 export function requestTimeoutMs({ searchParams }: RequestUrl, maxMs: number): number {
   const text = searchParams.get("timeout");
-  if (text === null || text === "" || text === "0") return maxMs;
-  const parts = [...text.matchAll(/(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h)/gy)];
-  if (parts.length === 0 || parts.map(([part]) => part).join("") !== text) {
+  if (text === null || text === "") return maxMs;
+  const requestedMs = parseDurationMs(text);
+  if (requestedMs === undefined || requestedMs < 0) {
     throw badRequest(
       `invalid timeout specified in the request URL - time: invalid duration ${JSON.stringify(text)}`,
     );
   }
-  const requestedMs = parts.reduce(
-    (sum, [, number, unit]) => sum + Number(number) * (UNITS_MS[unit ?? ""] ?? 0),
-    0,
-  );
   return requestedMs === 0 ? maxMs : Math.min(requestedMs, maxMs);
 }
 

@@ -5,7 +5,6 @@
 import { createHash } from "node:crypto";
 import { type FileHandle, open } from "node:fs/promises";
 import { readSync } from "node:fs";
-import { toHex } from "@sagong/base";
 import { DamagedFileError } from "./bolt/damaged-file-error.ts";
 import { BoltDatabase } from "./bolt/read-database.ts";
 
@@ -61,7 +60,7 @@ export class SnapshotFile {
     if (actual.equals(stored)) return;
     throw new DamagedFileError(
       this.#databaseBytes,
-      `the hash there is not that of what is before it: sha256 ${toHex(actual)}, expected ${toHex(stored)}`,
+      `the hash there is not that of what is before it: sha256 ${actual.toHex()}, expected ${stored.toHex()}`,
     );
   }
 

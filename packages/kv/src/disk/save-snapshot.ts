@@ -1,6 +1,5 @@
 /** Saves the response of Maintenance.Snapshot as a file. Every etcd exports its state by this method. */
 import { createHash } from "node:crypto";
-import { toHex } from "@sagong/base";
 import { replaceFileDurably, writeAll } from "@sagong/base/real";
 import type { SnapshotResponse } from "../gen/rpc.ts";
 
@@ -28,7 +27,7 @@ export async function saveSnapshot(
     const actual = hash.digest();
     if (last.length !== HASH_BYTES || !actual.equals(last)) {
       throw new Error(
-        `the snapshot is incomplete: ${sizeBytes} bytes arrived, and their sha256 ${toHex(actual)} does not ` +
+        `the snapshot is incomplete: ${sizeBytes} bytes arrived, and their sha256 ${actual.toHex()} does not ` +
           `match the one at the end; try again`,
       );
     }

@@ -1,4 +1,4 @@
-import { compareText, toHex } from "@sagong/base";
+import { compareText } from "@sagong/base";
 import { ROOT } from "../auth/auth-store.ts";
 import { Permission } from "../gen/auth.ts";
 
@@ -15,7 +15,7 @@ export function describeUsers({ isEnabled, users, roles }: UserDescription): str
     ...users.map((user) => ["user", user.name, ...user.roles.toSorted(compareText)]),
     ...roles.map(({ name, permissions }) => {
       // The role `root` allows everything. Releases of etcd differ in what they list for it.
-      const listed = name === ROOT ? [] : permissions.map((one) => toHex(Permission.encode(one)));
+      const listed = name === ROOT ? [] : permissions.map((one) => Permission.encode(one).toHex());
       return ["role", name, ...listed.toSorted(compareText)];
     }),
   ];

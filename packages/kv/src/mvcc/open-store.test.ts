@@ -1,4 +1,4 @@
-import { assertDefined, decodeUtf8, fromHex } from "@sagong/base";
+import { assertDefined, decodeUtf8 } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { range } from "../apply/range.ts";
@@ -226,7 +226,7 @@ const HASH = 1_090_808_616;
 
 describe("a legacy database with one pair per version", () => {
   const pairs: Pairs = OLD_LAYOUT.map(([key, value]) => {
-    return [fromHex(key) ?? new Uint8Array(0), fromHex(value) ?? new Uint8Array(0)];
+    return [Uint8Array.fromHex(key), Uint8Array.fromHex(value)];
   });
 
   it("loads with the same content and hash", () => {

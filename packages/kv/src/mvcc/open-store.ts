@@ -6,7 +6,6 @@
  * missing on this member only, and forever. So the loader checks that the leases, the blocks and
  * their directory match what was written.
  */
-import { toHex } from "@sagong/base";
 import { AppliedMark, IndexRecord, LeaseRecord } from "../gen/store.ts";
 import type { Lessor } from "../lease/lessor.ts";
 import {
@@ -69,7 +68,7 @@ export class StoreLoader {
   }
 
   #loadLease(pair: Pair): void {
-    const name = (): string => `lease ${toHex(pair[0].subarray(1))}`;
+    const name = (): string => `lease ${pair[0].subarray(1).toHex()}`;
     const { id, ttl, remainingTtl, checkpointTerm } = decodeWithChecksum(pair, name, LeaseRecord);
     const lease = this.#lessor.grant(id, ttl, 0);
     if (remainingTtl > 0)

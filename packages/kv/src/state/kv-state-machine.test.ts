@@ -1,6 +1,6 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { decodeUtf8, encodeUtf8, toHex, VirtualClock } from "@sagong/base";
+import { decodeUtf8, encodeUtf8, VirtualClock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { encodeProposals, type Entry, SnapshotRefusedError } from "@sagong/raft";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
@@ -335,7 +335,7 @@ describe("KvStateMachine.apply()", () => {
       const all = new Map<string, Pair>();
       for await (const pairs of medium.scan()) {
         for (const [key, value] of pairs) {
-          all.set(toHex(key), [new Uint8Array(key), new Uint8Array(value)]);
+          all.set(key.toHex(), [new Uint8Array(key), new Uint8Array(value)]);
         }
       }
       return all;
@@ -349,7 +349,7 @@ describe("KvStateMachine.apply()", () => {
     // This content remains if a disk has falsely confirmed the second of three syncs.
     const found = new Map(kept);
     for (const [key] of written.mock.calls) {
-      const name = toHex(key);
+      const name = key.toHex();
       const pair = newest.get(name);
       if (pair) found.set(name, pair);
     }

@@ -2,14 +2,16 @@
  * A data directory's lock file. The file names the holding process, and says whether the cluster is
  * ready or stopping. If that process no longer exists, the lock is taken over.
  */
-import { linkSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { rmSync, statSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { delay, hasCode, isRecord, SAGONG_VERSION } from "@sagong/base";
+import { delay, hasCode, SAGONG_VERSION } from "@sagong/base";
 import {
   identifyProcess,
-  isSameProcess,
+  type LockHolder,
   type ProcessIdentity,
+  readLockFile,
   renamePathSync,
+  takeLockFile,
 } from "@sagong/base/real";
 import type { WaitDependencies } from "../step-dependencies.ts";
 import { ClusterError } from "./options.ts";
@@ -25,57 +27,30 @@ export interface ClusterProcess extends ProcessIdentity {
   /** Whether the start is complete: the API server and all nodes answer. */
   readonly isReady: boolean;
   readonly isStopping: boolean;
-  /**
-   * The flags that the process was started with, by name. Set only once the cluster is ready.
-   * Version 0.1.0 does not record them.
-   */
+  /** The flags that the process was started with, by name. Set only once the cluster is ready. */
   readonly flags?: Readonly<Record<string, string>> | undefined;
-  /** Sagong's version in the process. Set only once the cluster is ready, and not before 0.3.0. */
+  /** Sagong's version in the process. Set only once the cluster is ready. */
   readonly version?: string | undefined;
 }
 
 /**
  * Locks the folder and returns the function that unlocks it. Throws `ClusterError` if another
  * process holds the lock.
- *
- * The lock file is created atomically with a hard link, so nobody reads a partial file. The file
- * includes the process's start time, because another process may get the same pid after a reboot.
  */
 export function lockDataDir(dataDir: string): () => void {
-  const path = `${dataDir}/${LOCK}`;
-  const own = `${path}.${process.pid}`;
-  writeFileSync(own, JSON.stringify(ownLockRecord(dataDir)));
-  try {
-    for (let tries = 0; tries < 2; tries++) {
-      try {
-        linkSync(own, path);
-        return () => rmSync(path, { force: true });
-      } catch (error) {
-        if (!hasCode(error, "EEXIST")) throw error;
-      }
-      const original = findCopySource(dataDir);
-      if (original !== undefined) {
-        throw new ClusterError(
-          `Cannot use data directory ${dataDir}: it was copied from ${original} while that cluster ran, so its files may not fit together; copy it again after \`sagong stop\`, or start with a backup: --restore-from`,
-        );
-      }
-      const holder = clusterProcess(dataDir);
-      if (holder !== undefined) {
-        const [does, advice] = holder.isStopping
-          ? ["is stopping the cluster on it", "wait until it has ended"]
-          : ["runs a cluster on it", "stop that process first"];
-        throw new ClusterError(
-          `Cannot use data directory ${dataDir}: process ${holder.pid} ${does}; ${advice}, or choose another --data-dir`,
-        );
-      }
-      rmSync(path, { force: true });
-    }
-  } finally {
-    rmSync(own, { force: true });
+  const refusal = (holder: LockHolder): ClusterError =>
+    new ClusterError(`Cannot use data directory ${dataDir}: ${describeHolder(holder, dataDir)}`);
+  return takeLockFile(`${dataDir}/${LOCK}`, refusal, folderFields(dataDir));
+}
+
+function describeHolder(holder: LockHolder, dataDir: string): string {
+  if (isCopied(holder, dataDir)) {
+    return `it was copied from ${String(holder["folder"])} while that cluster ran, so its files may not fit together; copy it again after \`sagong stop\`, or start with a backup: --restore-from`;
   }
-  throw new ClusterError(
-    `Cannot lock data directory ${dataDir}: another process is starting on it`,
-  );
+  const state = holder["isStopping"]
+    ? "is stopping the cluster on it; wait until it has ended"
+    : "runs a cluster on it; stop that process first";
+  return `process ${holder.pid} ${state}, or choose another --data-dir`;
 }
 
 /** Marks this process's cluster as ready, so that waiting processes can continue. */
@@ -101,7 +76,10 @@ function updateLock(
   const path = `${dataDir}/${LOCK}`;
   if (clusterProcess(dataDir)?.pid !== process.pid) return;
   const own = `${path}.${process.pid}`;
-  writeFileSync(own, JSON.stringify({ ...ownLockRecord(dataDir), ...state }));
+  writeFileSync(
+    own,
+    JSON.stringify({ ...identifyProcess(process.pid), ...folderFields(dataDir), ...state }),
+  );
   renamePathSync(own, path);
 }
 
@@ -137,61 +115,31 @@ export async function waitForRelease(
  * folder.
  */
 export function clusterProcess(dataDir: string): ClusterProcess | undefined {
-  const lock = readLock(dataDir);
-  return lock && lockBelongsTo(lock, dataDir) ? lock.process : undefined;
+  const holder = readLockFile(`${dataDir}/${LOCK}`);
+  if (!holder || isCopied(holder, dataDir)) return undefined;
+  const { pid, startTime, isReady, isStopping, flags, version } = holder;
+  return {
+    pid,
+    startTime,
+    isReady: isReady === true,
+    isStopping: isStopping === true,
+    flags: parseFlags(flags),
+    version: typeof version === "string" ? version : undefined,
+  };
 }
 
-/**
- * Returns the folder that this folder was copied from, if the original's process is still running.
- */
-function findCopySource(dataDir: string): string | undefined {
-  const lock = readLock(dataDir);
-  return lock && !lockBelongsTo(lock, dataDir) ? lock.folder : undefined;
+function isCopied({ inode }: LockHolder, dataDir: string): boolean {
+  return inode !== undefined && inode !== inodeOf(dataDir);
 }
 
-interface Lock {
-  readonly process: ClusterProcess;
-  /**
-   * The locked folder's path and identity. A copy of the folder has a different identity. Version
-   * 0.1.0 writes neither field.
-   */
-  readonly folder?: string | undefined;
-  readonly inode?: string | undefined;
-}
-
-function lockBelongsTo({ inode }: Lock, dataDir: string): boolean {
-  return inode === undefined || inode === inodeOf(dataDir);
-}
-
-function ownLockRecord(dataDir: string): object {
-  return { ...identifyProcess(process.pid), folder: resolve(dataDir), inode: inodeOf(dataDir) };
+/** The locked folder's path and identity. A copy of the folder has a different identity. */
+function folderFields(dataDir: string): object {
+  return { folder: resolve(dataDir), inode: inodeOf(dataDir) };
 }
 
 function inodeOf(dataDir: string): string {
   const { dev, ino } = statSync(dataDir, { bigint: true });
   return `${dev}:${ino}`;
-}
-
-/** The folder's lock, if the process that wrote it still runs. */
-function readLock(dataDir: string): Lock | undefined {
-  let value: unknown;
-  try {
-    value = JSON.parse(readFileSync(`${dataDir}/${LOCK}`, "utf8"));
-  } catch (error) {
-    if (error instanceof SyntaxError || hasCode(error, "ENOENT") || hasCode(error, "ENOTDIR"))
-      return undefined;
-    throw error;
-  }
-  if (!isRecord(value)) return undefined;
-  const { pid, startTime } = value;
-  if (typeof pid !== "number" || typeof startTime !== "string") return undefined;
-  if (!isSameProcess({ pid, startTime })) return undefined;
-  const [isReady, isStopping] = [value["isReady"] === true, value["isStopping"] === true];
-  const flags = parseFlags(value["flags"]);
-  const folder = "folder" in value ? String(value["folder"]) : undefined;
-  const inode = "inode" in value ? String(value["inode"]) : undefined;
-  const version = "version" in value ? String(value["version"]) : undefined;
-  return { process: { pid, startTime, isReady, isStopping, flags, version }, folder, inode };
 }
 
 function parseFlags(value: unknown): ClusterProcess["flags"] {

@@ -1,4 +1,3 @@
-import { toHex } from "@sagong/base";
 import { AlarmAction, AlarmType, LeaseGrantRequest } from "@sagong/kv/testing";
 import { describe, expect, it } from "vitest";
 import { toDelete, toPut, toTxn } from "../history/convert-operations.ts";
@@ -19,7 +18,7 @@ const COMPACT: LoggedRequest = { kind: "compact", value: { revision: 2, physical
 
 describe("encodeEtcdWal()", () => {
   it("writes the bytes that etcd 3.6 has read as four requests", () => {
-    expect(toHex(encodeEtcdWal([PUT, DELETE, TXN, COMPACT]))).toMatchInlineSnapshot(
+    expect(encodeEtcdWal([PUT, DELETE, TXN, COMPACT]).toHex()).toMatchInlineSnapshot(
       `"020000000000008608050000000000001600000000000082080210dbaae2a20e1a0c1801220822060a016b1201760000130000000000008508021099d1baa7051a09180222052a030a016b00000000001a00000000000086080210c0c5ca82081a101803220c320a1a0812060a016b12017600000000000012000000000000860802109dc3bbc4051a08180422043a020802000000000000"`,
     );
   });

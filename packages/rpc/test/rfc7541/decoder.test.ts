@@ -1,5 +1,4 @@
 /** RFC 7541: the blocks that a decoder must accept and must refuse. */
-import { fromHex } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { RawClient } from "../../src/http2/testing/raw-client.ts";
 import { HpackDecoder } from "../../src/http2/hpack/hpack-decoder.ts";
@@ -8,7 +7,7 @@ import { ErrorCode } from "../../src/http2/frames/error-code.ts";
 import { headers } from "../support/frame-bytes.ts";
 
 const decoder = (): HpackDecoder => new HpackDecoder({ listBytesMax: 1_000_000 });
-const bytesOf = (hex: string): Uint8Array => fromHex(hex.replaceAll(" ", "")) ?? new Uint8Array();
+const bytesOf = (hex: string): Uint8Array => Uint8Array.fromHex(hex.replaceAll(" ", ""));
 const decode = (hex: string, one: HpackDecoder = decoder()): string[] =>
   one.decode(bytesOf(hex)).fields.map(({ name, value }) => `${name}: ${value}`);
 

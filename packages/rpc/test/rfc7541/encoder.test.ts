@@ -1,5 +1,4 @@
 /** RFC 7541: the rules for encoders, checked on the blocks that ours writes. */
-import { toHex } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import type { HeaderField } from "../../src/http2/hpack/header-field.ts";
 import { HpackDecoder } from "../../src/http2/hpack/hpack-decoder.ts";
@@ -41,15 +40,15 @@ describe("RFC 7541 as an encoder", () => {
   it("§4.2: a size change MUST be signalled once, at the start of the next block", () => {
     const encoder = new HpackEncoder();
     encoder.limitTable(0);
-    expect(toHex(encoder.encode([]))).toBe("20");
-    expect(toHex(encoder.encode([]))).toBe("");
+    expect(encoder.encode([]).toHex()).toBe("20");
+    expect(encoder.encode([]).toHex()).toBe("");
   });
 
   it("§4.2: after several size changes, MUST signal only the smallest and the last", () => {
     const told = (...limits: readonly number[]): string => {
       const encoder = new HpackEncoder();
       for (const limit of limits) encoder.limitTable(limit);
-      return toHex(encoder.encode([]));
+      return encoder.encode([]).toHex();
     };
     expect(told(10, 5, 20, 7)).toBe("2527");
     expect(told(10, 20)).toBe("2a34");

@@ -1,5 +1,5 @@
 /** `"%s has %d".format([name, count])` (cel-go, ext/formatting_v2.go). */
-import { compareText, encodeUtf8, toHex } from "@sagong/base";
+import { compareText, encodeUtf8 } from "@sagong/base";
 import { typeOf } from "../language/type-of.ts";
 import { CelError, isList, MapValue, Uint, type Value } from "../language/values.ts";
 import { formatPlainDouble } from "../standard/format-double.ts";
@@ -88,8 +88,8 @@ function integerText(value: Value, radix: number): string | undefined {
 }
 
 function hexText(value: Value): string | undefined {
-  if (typeof value === "string") return toHex(encodeUtf8(value));
-  return value instanceof Uint8Array ? toHex(value) : integerText(value, 16);
+  if (typeof value === "string") return encodeUtf8(value).toHex();
+  return value instanceof Uint8Array ? value.toHex() : integerText(value, 16);
 }
 
 function numberText(value: Value, ofDouble: (value: number) => string): string | undefined {

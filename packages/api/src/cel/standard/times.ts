@@ -1,4 +1,5 @@
 /** Times and durations in nanoseconds, with Go's text formats. */
+import { parseDurationNs } from "@sagong/base";
 import { isTimeZone } from "../../meta/time-zones.ts";
 import { CelError, Duration, Timestamp } from "../language/values.ts";
 
@@ -47,33 +48,10 @@ function fractionText(nanos: bigint): string {
   return nanos === 0n ? "" : `.${String(nanos).padStart(9, "0").replace(/0+$/, "")}`;
 }
 
-const UNITS: Readonly<Record<string, bigint>> = {
-  ns: 1n,
-  us: 1_000n,
-  µs: 1_000n, // U+00B5, the micro sign
-  μs: 1_000n, // U+03BC, the Greek letter
-  ms: MILLISECOND,
-  s: SECOND,
-  m: 60n * SECOND,
-  h: 3_600n * SECOND,
-};
-
-/** Parses a duration such as `1h30m` or `-1.5s` (Go's `time.ParseDuration`). */
+/** Parses a duration such as `1h30m` or `-1.5s`. */
 export function parseDuration(text: string): Duration | CelError {
-  const [, sign = "", amounts = ""] = /^([+-]?)(.*)$/.exec(text) ?? [];
-  const part = /(\d*)(?:\.(\d*))?(ns|us|µs|μs|ms|s|m|h)/y;
-  let total = 0n;
-  while (amounts !== "0" && part.lastIndex < amounts.length) {
-    const [, whole = "", fraction = "", unit = ""] = part.exec(amounts) ?? [];
-    const scale = UNITS[unit];
-    if (scale === undefined || `${whole}${fraction}` === "") return invalidDurationError(text);
-    total += BigInt(whole) * scale + (BigInt(fraction) * scale) / 10n ** BigInt(fraction.length);
-  }
-  return amounts === "" ? invalidDurationError(text) : toDuration(sign === "-" ? -total : total);
-}
-
-function invalidDurationError(text: string): CelError {
-  return new CelError(`time: invalid duration "${text}"`);
+  const nanos = parseDurationNs(text);
+  return nanos === undefined ? new CelError(`time: invalid duration "${text}"`) : toDuration(nanos);
 }
 
 /** The duration in seconds, for example `5400s`. */

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { HIDDEN } from "@sagong/api";
-import { hasCode } from "@sagong/base";
+import { decodeText, hasCode } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { CommandError } from "@sagong/client/session";
 import { parseKeyValue } from "./key-values.ts";
@@ -93,10 +93,9 @@ function parseEnvFile(
   bytes: Uint8Array,
   { path, env }: { readonly path: string; readonly env: Io["env"] },
 ): readonly (readonly [string, string])[] {
-  const text = Buffer.from(bytes)
-    .toString("utf8")
-    .replace(/^\uFEFF/, "");
-  return text.split(/\r\n?|\n/).flatMap((line, at) => {
+  const decoded = decodeText(bytes);
+  if (!decoded.ok) throw new CommandError(`${path}: ${decoded.error}`);
+  return decoded.text.split(/\r\n?|\n/).flatMap((line, at) => {
     const trimmed = line.trimStart();
     if (trimmed === "" || trimmed.startsWith("#")) return [];
     const split = trimmed.indexOf("=");

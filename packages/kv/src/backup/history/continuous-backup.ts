@@ -13,14 +13,13 @@
  *    returns the state of another one.
  */
 import { type Clock, errorText, sleep } from "@sagong/base";
-import { makeFolders } from "@sagong/base/real";
+import { makeFolders, takeLockFile } from "@sagong/base/real";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { CompactedError, type EtcdClient, type WatchBatch } from "../../client/etcd-client.ts";
 import type { Event } from "../../gen/kv.ts";
 import type { ResponseHeader } from "../../gen/rpc.ts";
 import { BackupRecord, LeaseRecord } from "../../gen/store.ts";
 import { listBackup, pruneBackup } from "./backup-folder.ts";
-import { lockBackup } from "./backup-lock.ts";
 import { ChangeWriter } from "./change-writer.ts";
 import { SnapshotSeries } from "./snapshot-series.ts";
 
@@ -50,11 +49,14 @@ const EVERYTHING = { key: new Uint8Array(1), rangeEnd: new Uint8Array(1) };
 export async function continuousBackup(options: BackupOptions): Promise<void> {
   const { dir } = options;
   await makeFolders(dir);
-  const unlock = await lockBackup(dir);
+  const unlock = takeLockFile(
+    `${dir}/backup.lock`,
+    ({ pid }) => new Error(`${dir} is in use: process ${pid} writes a backup to it`),
+  );
   try {
     await new Backup(options).run();
   } finally {
-    await unlock();
+    unlock();
   }
 }
 

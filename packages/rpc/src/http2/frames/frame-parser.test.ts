@@ -1,4 +1,4 @@
-import { concatBytes, toHex } from "@sagong/base";
+import { concatBytes } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ConnectionError, ErrorCode } from "./error-code.ts";
@@ -70,7 +70,7 @@ function toComparable(frame: Frame): unknown {
   return Object.fromEntries(
     Object.entries(frame).map(([key, value]) => [
       key,
-      value instanceof Uint8Array ? toHex(value) : value,
+      value instanceof Uint8Array ? value.toHex() : value,
     ]),
   );
 }

@@ -1,4 +1,3 @@
-import { fromHex } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { ConnectionError, ErrorCode } from "./error-code.ts";
 import { Flag, type Frame, FrameType } from "./frame.ts";
@@ -14,7 +13,7 @@ interface FrameInput {
 }
 
 function parse({ type, flags = 0, streamId = 1, payload = "" }: FrameInput): Frame {
-  const bytes = fromHex(payload.replaceAll(" ", "")) ?? new Uint8Array();
+  const bytes = Uint8Array.fromHex(payload.replaceAll(" ", ""));
   return parseFrame({ type: FrameType[type], flags, streamId }, bytes);
 }
 

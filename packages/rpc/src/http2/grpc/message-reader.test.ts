@@ -1,4 +1,4 @@
-import { concatBytes, toHex } from "@sagong/base";
+import { concatBytes } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { StatusCode } from "../../status.ts";
@@ -17,7 +17,7 @@ describe("MessageReader.push()", () => {
         places.sort((a, b) => a - b);
         const one = reader();
         const read = places.slice(1).flatMap((end, i) => one.push(whole.subarray(places[i], end)));
-        expect(read.map(toHex)).toEqual(list.map(toHex));
+        expect(read.map((one) => one.toHex())).toEqual(list.map((one) => one.toHex()));
         expect(one.isWithin).toBe(false);
       }),
     );
@@ -31,7 +31,7 @@ describe("MessageReader.push()", () => {
     expect(one.heldBytes).toBe(7);
     const rest = Buffer.from(bytes.subarray(7));
     chunk.fill(9);
-    expect(one.push(rest).map(toHex)).toEqual(["010203"]);
+    expect(one.push(rest).map((bytes) => bytes.toHex())).toEqual(["010203"]);
     expect(one.heldBytes).toBe(0);
   });
 

@@ -1,4 +1,4 @@
-import { concatBytes, fromHex } from "@sagong/base";
+import { concatBytes } from "@sagong/base";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { fieldBytes, type HeaderField } from "./header-field.ts";
@@ -6,7 +6,7 @@ import { DEFAULT_TABLE_BYTES, HpackDecoder } from "./hpack-decoder.ts";
 import { HpackEncoder } from "./hpack-encoder.ts";
 import { HpackError } from "./hpack-error.ts";
 
-const hex = (text: string): Uint8Array => fromHex(text.replaceAll(" ", "")) ?? new Uint8Array();
+const hex = (text: string): Uint8Array => Uint8Array.fromHex(text.replaceAll(" ", ""));
 
 /** Returns the fields, or undefined if the block cannot be decoded. */
 function tryDecodeFields(decoder: HpackDecoder, block: string): readonly HeaderField[] | undefined {

@@ -1,5 +1,4 @@
 import { readFileSync } from "node:fs";
-import { fromHex, toHex } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import type { HeaderField, HeaderIndexing } from "./header-field.ts";
 import { HpackDecoder } from "./hpack-decoder.ts";
@@ -53,7 +52,7 @@ function tableOf({ table }: HpackDecoder | HpackEncoder): string[] {
 }
 
 function expectDecoded(decoder: HpackDecoder, vector: Vector): void {
-  const { fields } = decoder.decode(fromHex(vector.bytes) ?? new Uint8Array());
+  const { fields } = decoder.decode(Uint8Array.fromHex(vector.bytes));
   expect(fields.map(textOf)).toEqual(vector.fields);
   expect(tableOf(decoder)).toEqual(vector.entries);
   expect(decoder.table.bytes).toBe(vector.size);
@@ -87,7 +86,7 @@ describe("RFC 7541 Appendix C", () => {
   it("C.2.3 preserves the never-indexed flag when decoding and encoding", () => {
     const [vector] = vectorsOf("C.2").filter(({ section }) => section === "C.2.3");
     const { fields } = new HpackDecoder({ listBytesMax: 1000 }).decode(
-      fromHex(vector?.bytes ?? "") ?? new Uint8Array(),
+      Uint8Array.fromHex(vector?.bytes ?? ""),
     );
     expect(fields[0]?.indexing).toBe("never");
     const again = new HpackEncoder().encode(fields);
@@ -99,7 +98,7 @@ describe("RFC 7541 Appendix C", () => {
     const encoder = new HpackEncoder();
     for (const vector of vectorsOf("C.4")) {
       const block = encoder.encode(vector.fields.map((text) => fieldOf(text)));
-      expect(toHex(block)).toBe(vector.bytes);
+      expect(block.toHex()).toBe(vector.bytes);
       expect(tableOf(encoder)).toEqual(vector.entries);
     }
   });
@@ -107,12 +106,12 @@ describe("RFC 7541 Appendix C", () => {
   it("encode() produces the same bytes as the responses in C.6, with a 256-byte table", () => {
     const encoder = new HpackEncoder();
     encoder.limitTable(256);
-    expect(toHex(encoder.encode([]))).toBe("3fe101");
+    expect(encoder.encode([]).toHex()).toBe("3fe101");
     for (const vector of vectorsOf("C.6")) {
       const block = encoder.encode(vector.fields.map((text) => fieldOf(text)));
       // "307" takes three octets with or without Huffman coding. The RFC uses Huffman coding here,
       // and we do not.
-      expect(toHex(block)).toBe(vector.bytes.replace("4883640eff", "4803333037"));
+      expect(block.toHex()).toBe(vector.bytes.replace("4883640eff", "4803333037"));
       expect(tableOf(encoder)).toEqual(vector.entries);
     }
   });
