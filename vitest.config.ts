@@ -11,8 +11,11 @@ import { SlowestFirst } from "./scripts/test/slowest-first.mjs";
 const LOADED_BY_NODE = process.argv.includes("run")
   ? [/\/packages\/\w+\/src\/.*(?<!\.test)\.ts$/]
   : [];
-/** Tests mock the imports of these modules, or load them twice. Only vitest can do that. */
-const LOADED_BY_VITEST = [/\/process-identity\.ts$/, /\/node\/src\/images\/store\//];
+/** These tests mock a module, or load it twice. That works only if vitest loads the product. */
+const MOCKING_TESTS = [
+  "packages/base/src/real/platform/process-identity.test.ts",
+  "packages/node/src/images/store/pid-namespaces.test.ts",
+];
 
 /** Examples import the package as its users do. */
 const alias = [
@@ -50,6 +53,8 @@ const unitSettings = {
   setupFiles: ["test/support/unit-setup.ts"],
 };
 
+/** Each worker loads and compiles most of the product, so more of them cost CPU time. */
+const UNIT_WORKERS = availableParallelism() > 2 ? 3 : 2;
 const hasOwnNetworks = canIsolateWorkers();
 /** The long suites share their workers. In one network, system tests would take each other's ports. */
 const longSettings = { sequence: { groupOrder: 1 }, maxWorkers: hasOwnNetworks ? 4 : 1 };
@@ -77,7 +82,7 @@ export default defineConfig({
   test: {
     // Most of the time would go into loading the same modules for each file: a worker loads them once.
     isolate: false,
-    server: { deps: { external: LOADED_BY_NODE, inline: LOADED_BY_VITEST } },
+    server: { deps: { external: LOADED_BY_NODE } },
     sequence: { sequencer: SlowestFirst },
     setupFiles: ["test/support/cache-compiled-code.ts", "test/support/same-working-folder.ts"],
     projects: [
@@ -88,10 +93,26 @@ export default defineConfig({
           name: "unit",
           include: [...besideSource(".test"), "test/*.test.ts"],
           // test/package/docs.test.ts runs these two examples, as part of the pages on operators.
-          exclude: [...besideSource(".long.test"), "examples/{site,secret-copy}/**", MAIN_JOB_TEST],
+          exclude: [
+            ...besideSource(".long.test"),
+            "examples/{site,secret-copy}/**",
+            MAIN_JOB_TEST,
+            ...MOCKING_TESTS,
+          ],
           ...unitSettings,
-          // Each worker loads and compiles most of the product, so more of them cost CPU time.
-          maxWorkers: availableParallelism() > 2 ? 3 : 2,
+          maxWorkers: UNIT_WORKERS,
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: "mocking",
+          include: MOCKING_TESTS,
+          server: { deps: { inline: [/\/packages\/\w+\/src\//] } },
+          env: cheapProcesses,
+          testTimeout: unitSettings.testTimeout,
+          hookTimeout: unitSettings.hookTimeout,
+          maxWorkers: UNIT_WORKERS,
         },
       },
       {
@@ -102,7 +123,7 @@ export default defineConfig({
           include: [MAIN_JOB_TEST],
           ...unitSettings,
           pool: systemSettings.pool,
-          maxWorkers: availableParallelism() > 2 ? 3 : 2,
+          maxWorkers: UNIT_WORKERS,
         },
       },
       {

@@ -39,7 +39,7 @@ import { linkStandardPrograms } from "./standard-programs.mjs";
 
 /** @type {Suite} */
 export const QUICK_TESTS = {
-  words: ["--project=main-job", "--project=unit"],
+  words: ["--project=main-job", "--project=mocking", "--project=unit"],
   isQuiet: true,
   hasOnlyStandardPrograms: true,
   title: "Running the unit tests and the main job. This takes about four minutes on two cores.",

@@ -32,6 +32,7 @@ const SLOWEST = [
 /** A worker is replaced when the project changes, so each project's files stay together. */
 const PROJECTS = [
   "main-job",
+  "mocking",
   "unit",
   "package",
   "system",
