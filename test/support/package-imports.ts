@@ -37,7 +37,7 @@ export const PACKAGE_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   console: [...API, "kv", "apiserver", "scheduler", "insight"],
   operator: [...API, "insight"],
   compose: ["base", "api", "client"],
-  apps: [...COMPONENTS, "orchestrator", "insight", "compose"],
+  apps: [...COMPONENTS, "orchestrator", "addons", "insight", "compose"],
   mcp: ["base", "api", "client", "insight"],
   cli: [...STORE, ...COMPONENTS, "orchestrator", ...TOOLS, "apps", "mcp"],
   // For tests

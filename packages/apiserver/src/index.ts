@@ -1,5 +1,7 @@
 /** The API server and its settings. */
-export type { AdmissionReader, AdmissionRequest } from "./admission/admission.ts";
+export type { ApiServerAddOns } from "./admission/add-ons.ts";
+export { admissionForbidden } from "./admission/admission-forbidden.ts";
+export type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission/admission.ts";
 export { AdmissionChain } from "./admission/admission-chain.ts";
 export { checkPluginNames, parsePluginNames, pluginNames } from "./admission/admission-settings.ts";
 export { createAdmission } from "./admission/create-admission.ts";

@@ -11,6 +11,7 @@ import { type ClientHttp2Session, connect } from "node:http2";
 import { Agent, request as httpsRequest } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { API_SERVER_ADD_ONS } from "@sagong/addons/apiserver";
 import { type Clock, type LogRecord, createLogger, seededRandom } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { type KeyPair, openFrontProxy, openPki, openServiceAccountKey } from "@sagong/client/pki";
@@ -97,7 +98,7 @@ export async function openServer(
   const clock = realClock();
   const dir = await mkdtemp(join(tmpdir(), "sagong-apiserver-"));
   const pki = await openPki(dir, { clock });
-  const access = new AccessControl();
+  const access = new AccessControl(undefined, API_SERVER_ADD_ONS.secretAnnotation);
   const cluster = await openMemoryCluster({ clock, authorizer: access.authorizer });
   access.start(cluster.registry, clock);
   const pairs = {

@@ -7,6 +7,7 @@
 import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { API_SERVER_ADD_ONS } from "@sagong/addons/apiserver";
 import { controllerAddOns } from "@sagong/addons/controllers";
 import { NODE_ADD_ONS } from "@sagong/addons/node";
 import { NAMESPACES, SERVICE_ACCOUNTS } from "@sagong/api";
@@ -105,6 +106,7 @@ export async function openObjectsCluster(): Promise<ObjectsCluster> {
   const kubeconfig = join(dir, "kubeconfig");
   const api = await startApiServer(
     {
+      addOns: API_SERVER_ADD_ONS,
       storeChannels: [store.memoryChannel()],
       pkiDir: join(dir, "pki"),
       kubeconfig,

@@ -1,5 +1,4 @@
 /** Annotations with a meaning for pods (k8s.io/kubernetes ValidatePodSpecificAnnotations). */
-import { namesAnnotationError } from "../extensions/compose/pod-names.ts";
 import type { PodSpec } from "../gen/core-v1.ts";
 import { findBy } from "../list-search.ts";
 import { relativePathErrors } from "../meta/formats.ts";
@@ -26,9 +25,7 @@ export function checkPodAnnotations(
 ): void {
   for (const key in annotations) {
     const value = annotations[key] ?? "";
-    const namesError = namesAnnotationError(key, value);
-    if (namesError !== undefined) errors.invalid(`${at}[${key}]`, value, namesError);
-    else if (key === MIRROR_ANNOTATION && !spec?.nodeName) {
+    if (key === MIRROR_ANNOTATION && !spec?.nodeName) {
       const why = "must set spec.nodeName if mirror pod annotation is set";
       errors.invalid(`${at}[${key}]`, value, why);
     } else if (key === DELETION_COST && !isInt32(value))

@@ -3,6 +3,7 @@
  * once per kind of write. A plug-in that has nothing to check costs only a function call.
  */
 import { type KubeObject, qualifiedResource } from "@sagong/api";
+import type { ApiServerAddOns } from "./add-ons.ts";
 import type {
   AdmissionPlugin,
   AdmissionReader,
@@ -21,6 +22,7 @@ interface MatchingPlugins {
 
 export class AdmissionChain {
   readonly #pluginsByWrite: WriteKindCache<MatchingPlugins>;
+  readonly #addOns: ApiServerAddOns;
   readonly #names: readonly string[];
   readonly #podSecurity: AdmissionPlugin | undefined;
 
@@ -31,7 +33,9 @@ export class AdmissionChain {
   constructor(
     plugins: readonly AdmissionPlugin[],
     names: readonly string[] = plugins.map(({ name }) => name),
+    addOns: ApiServerAddOns = {},
   ) {
+    this.#addOns = addOns;
     this.#names = names;
     this.#podSecurity = plugins.find(({ name }) => name === POD_SECURITY);
     this.#pluginsByWrite = new WriteKindCache((write) => {
@@ -62,7 +66,10 @@ export class AdmissionChain {
     const round = async (object: KubeObject, rounds: ReinvocationState): Promise<KubeObject> => {
       let now = object;
       for (const plugin of admitting) {
-        const next = plugin.admit({ ...request, object: now, rounds }, reader);
+        const next = plugin.admit(
+          { ...request, object: now, rounds, addOns: this.#addOns },
+          reader,
+        );
         now = next instanceof Promise ? await next : next;
       }
       return now;

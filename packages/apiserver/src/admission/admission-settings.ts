@@ -1,5 +1,6 @@
 /** Settings of the admission plug-ins, with the meaning of kube-apiserver's flags. */
-import { PLUGIN_TABLE } from "./plugin-table.ts";
+import type { ApiServerAddOns } from "./add-ons.ts";
+import { pluginTable } from "./plugin-table.ts";
 import { AdmissionSettingsError } from "./settings-error.ts";
 
 export interface AdmissionSettings {
@@ -11,12 +12,13 @@ export interface AdmissionSettings {
   readonly allowsPrivileged?: boolean | undefined;
   /** Parsed configurations by plug-in name, from `--admission-control-config-file`. */
   readonly configurations?: ReadonlyMap<string, unknown> | undefined;
+  readonly addOns?: ApiServerAddOns | undefined;
 }
 
 /** Throws `AdmissionSettingsError`. */
-export function checkPluginNames({ enabled = [], disabled = [] }: AdmissionSettings): void {
-  parsePluginNames("enable-admission-plugins", enabled.join());
-  parsePluginNames("disable-admission-plugins", disabled.join());
+export function checkPluginNames({ enabled = [], disabled = [], addOns }: AdmissionSettings): void {
+  parsePluginNames("enable-admission-plugins", enabled.join(), addOns);
+  parsePluginNames("disable-admission-plugins", disabled.join(), addOns);
   const both = enabled.filter((name) => disabled.includes(name));
   if (both.length === 0) return;
   const flags = "enable-admission-plugins and disable-admission-plugins";
@@ -24,10 +26,14 @@ export function checkPluginNames({ enabled = [], disabled = [] }: AdmissionSetti
 }
 
 /** Parses a comma-separated list of plug-ins. Throws `AdmissionSettingsError` if one is unknown. */
-export function parsePluginNames(flag: string, text: string): readonly string[] {
+export function parsePluginNames(
+  flag: string,
+  text: string,
+  addOns?: ApiServerAddOns,
+): readonly string[] {
   const names = text.split(",").filter((name) => name !== "");
   for (const name of names) {
-    const plugin = PLUGIN_TABLE.find((one) => one.name === name);
+    const plugin = pluginTable(addOns).find((one) => one.name === name);
     if (!plugin)
       throw new AdmissionSettingsError(`${flag} plugin ${JSON.stringify(name)} is unknown`);
     if (!plugin.make && flag.startsWith("enable"))
@@ -37,6 +43,8 @@ export function parsePluginNames(flag: string, text: string): readonly string[] 
 }
 
 /** Returns plug-in names for the flags' help text. */
-export function pluginNames(isDefault: boolean): readonly string[] {
-  return PLUGIN_TABLE.flatMap((one) => (one.isDefault === isDefault && one.make ? one.name : []));
+export function pluginNames(isDefault: boolean, addOns?: ApiServerAddOns): readonly string[] {
+  return pluginTable(addOns).flatMap((one) =>
+    one.isDefault === isDefault && one.make ? one.name : [],
+  );
 }

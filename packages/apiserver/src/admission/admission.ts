@@ -15,6 +15,7 @@ import type { KindDefinition } from "@sagong/api/kinds";
 import type { Schema } from "@sagong/api/schema";
 import type { Clock, Random } from "@sagong/base";
 import type { StorageCondition } from "../storage/storage.ts";
+import type { ApiServerAddOns } from "./add-ons.ts";
 import type { DeleteOptions, WriteContext } from "./write-context.ts";
 
 /** The operation "connect" is a stream or a proxied request. It changes no object. */
@@ -42,6 +43,8 @@ export interface AdmissionRequest {
   readonly deletion?: DeleteOptions;
   /** Tracks this write's passes through the admission chain. */
   readonly rounds?: ReinvocationState;
+  /** The chain sets this for `admit`. */
+  readonly addOns?: ApiServerAddOns;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { API_SERVER_ADD_ONS } from "@sagong/addons/apiserver";
 import { expect, it } from "vitest";
 import { wantsToken, withTokenVolume } from "./automount-token.ts";
 
@@ -34,8 +35,8 @@ it("wantsToken() checks the pod, then its service account", () => {
     automountServiceAccountToken,
   });
   const compose = { metadata: { annotations: { "sagong.dev/revision": "1" } } };
-  expect(wantsToken(compose, account())).toBe(false);
-  expect(wantsToken(compose, account(true))).toBe(true);
+  expect(wantsToken(compose, account(), API_SERVER_ADD_ONS)).toBe(false);
+  expect(wantsToken(compose, account(true), API_SERVER_ADD_ONS)).toBe(true);
   expect(wantsToken(pod(), undefined)).toBe(true);
   expect(wantsToken(pod(), account(false))).toBe(false);
   expect(wantsToken(pod(true), account(false))).toBe(true);

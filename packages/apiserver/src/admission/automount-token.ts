@@ -4,8 +4,8 @@
  * expect. Pure.
  */
 import { ACCOUNT_FOLDER, ROOT_CA_NAME } from "@sagong/api";
-import { SERVICE_REVISION } from "@sagong/api/extensions";
 import type { Container, Pod, ServiceAccount, Volume } from "@sagong/api/gen/core-v1";
+import type { ApiServerAddOns } from "./add-ons.ts";
 
 const PREFIX = "kube-api-access-";
 /**
@@ -14,13 +14,17 @@ const PREFIX = "kube-api-access-";
  */
 const TOKEN_SECONDS = 3_607;
 
-/**
- * Whether the pod gets a token. The pod's setting has priority over that of its account. By default,
- * only Compose services get none. A new field in their templates would restart all deployed services.
- */
-export function wantsToken({ metadata, spec }: Pod, account: ServiceAccount | undefined): boolean {
-  const isCompose = metadata.annotations?.[SERVICE_REVISION] !== undefined;
-  return spec?.automountServiceAccountToken ?? account?.automountServiceAccountToken ?? !isCompose;
+/** Whether the pod gets a token. The pod's setting has priority over that of its account. */
+export function wantsToken(
+  pod: Pod,
+  account: ServiceAccount | undefined,
+  addOns?: ApiServerAddOns,
+): boolean {
+  return (
+    pod.spec?.automountServiceAccountToken ??
+    account?.automountServiceAccountToken ??
+    !addOns?.declinesToken?.(pod)
+  );
 }
 
 /** `newName` generates a volume name with the given prefix. A container's own mount at the same path is kept. */

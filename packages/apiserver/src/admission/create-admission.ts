@@ -4,9 +4,10 @@ import { AdmissionChain } from "./admission-chain.ts";
 import { type AdmissionSettings, checkPluginNames } from "./admission-settings.ts";
 import { DENY_PRIVILEGED } from "./deny-privileged.ts";
 import { DEVICE_ADMIN_ACCESS } from "./device-admin-access.ts";
+import { podAnnotations } from "./pod-annotations.ts";
 import { POD_CERTIFICATE_CONTENT } from "./pod-certificate-content.ts";
 import { RESOURCE_CLAIM_STATUS } from "./resource-claim-status.ts";
-import { PLUGIN_TABLE, type PluginDependencies } from "./plugin-table.ts";
+import { pluginTable, type PluginDependencies } from "./plugin-table.ts";
 import { TRUST_BUNDLE_CONTENT } from "./trust-bundle-content.ts";
 
 /** Plug-ins that belong to a kind and cannot be disabled. */
@@ -23,8 +24,8 @@ export function createAdmission(
   dependencies: PluginDependencies,
 ): AdmissionChain {
   checkPluginNames(settings);
-  const { enabled = [], disabled = [], configurations } = settings;
-  const chosen = PLUGIN_TABLE.filter(({ name, isDefault }) =>
+  const { enabled = [], disabled = [], configurations, addOns = {} } = settings;
+  const chosen = pluginTable(addOns).filter(({ name, isDefault }) =>
     isDefault ? !disabled.includes(name) : enabled.includes(name),
   );
   const plugins = chosen.flatMap(
@@ -32,5 +33,6 @@ export function createAdmission(
   );
   const names = chosen.map(({ name }) => name);
   const policy = settings.allowsPrivileged === false ? [DENY_PRIVILEGED] : [];
-  return new AdmissionChain([...OWN, ...policy, ...plugins], names);
+  const checks = addOns.findAnnotationError ? [podAnnotations(addOns.findAnnotationError)] : [];
+  return new AdmissionChain([...OWN, ...checks, ...policy, ...plugins], names, addOns);
 }

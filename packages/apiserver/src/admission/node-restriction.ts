@@ -6,7 +6,6 @@
 import { type KubeObject, NODES, PODS, qualifiedResource, SERVICE_ACCOUNTS } from "@sagong/api";
 import { nodeNameOf } from "@sagong/api/access";
 import { equalTrees } from "@sagong/api/codec";
-import { BACKUP } from "@sagong/api/extensions";
 import type { TokenRequest } from "@sagong/api/gen/authentication-v1";
 import type {
   CertificateSigningRequest,
@@ -99,6 +98,7 @@ function podError(
 ): Refusal | Promise<Refusal> {
   const { operation, object, before, context } = request;
   const { subresource } = context;
+  const key = request.addOns?.secretAnnotation;
   const who = `node ${JSON.stringify(node)}`;
   if (subresource === "eviction") return evictionError(node, request, reader);
   if (subresource !== undefined && subresource !== "status")
@@ -106,7 +106,7 @@ function podError(
   const pod = object as Pod;
   const stored = (before ?? object) as Pod;
   const isOwn = stored.spec?.nodeName === node;
-  if (operation === "create") return mirrorPodError(who, node, pod);
+  if (operation === "create") return mirrorPodError(who, node, pod, key);
   if (operation === "delete")
     return isOwn ? undefined : `${who} can only delete pods with spec.nodeName set to itself`;
   if (subresource !== "status")
@@ -115,8 +115,8 @@ function podError(
   if (!equalTrees(pod.metadata.labels ?? {}, stored.metadata.labels ?? {}))
     return `${who} cannot update labels through pod status`;
   // The annotation lets the node read a Secret.
-  if (pod.metadata.annotations?.[BACKUP] !== stored.metadata.annotations?.[BACKUP])
-    return `${who} cannot update the annotation ${BACKUP} through pod status`;
+  if (key !== undefined && pod.metadata.annotations?.[key] !== stored.metadata.annotations?.[key])
+    return `${who} cannot update the annotation ${key} through pod status`;
   const [now, then] = [pod.status, stored.status];
   if (!equalTrees(now?.resourceClaimStatuses, then?.resourceClaimStatuses))
     return `${who} cannot update resource claim statues`;
@@ -136,7 +136,7 @@ async function evictionError(
 }
 
 /** Refuses mirror pods that refer to secrets, claims or similar objects: the node would get access to them. */
-function mirrorPodError(who: string, node: string, pod: Pod): Refusal {
+function mirrorPodError(who: string, node: string, pod: Pod, secretKey?: string): Refusal {
   const { annotations = {}, ownerReferences: owners = [] } = pod.metadata;
   if (annotations[MIRROR_ANNOTATION] === undefined)
     return `pod does not have "${MIRROR_ANNOTATION}" annotation, ${who} can only create mirror pods`;
@@ -152,7 +152,7 @@ function mirrorPodError(who: string, node: string, pod: Pod): Refusal {
   const { [MIRROR_ANNOTATION]: _mark, ...rest } = annotations;
   const whole = { ...pod, metadata: { ...pod.metadata, annotations: rest } };
   // The server sets the default service account for every pod, so the reference to it is allowed.
-  const [used] = podReferences(whole).filter(
+  const [used] = podReferences(whole, secretKey).filter(
     ({ resource }) => resource !== "serviceaccounts" || pod.spec?.serviceAccountName,
   );
   return used && `${who} can not create pods that reference ${used.resource}`;

@@ -1,3 +1,4 @@
+import { API_SERVER_ADD_ONS } from "@sagong/addons/apiserver";
 import {
   CONFIG_MAPS,
   EVENTS,
@@ -23,7 +24,10 @@ let opened: MemoryCluster | undefined;
 afterEach(() => opened?.close());
 
 async function openCluster(settings: AdmissionSettings = {}) {
-  const admission = createAdmission(settings, { logger: silentLogger });
+  const admission = createAdmission(
+    { ...settings, addOns: API_SERVER_ADD_ONS },
+    { logger: silentLogger },
+  );
   opened = await openMemoryCluster({ clock: realClock(), admission });
   const { client } = opened;
   const create = <T extends KubeObject>(resource: Resource<T>, object: object): Promise<T> =>

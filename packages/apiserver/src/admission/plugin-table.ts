@@ -1,9 +1,10 @@
 /**
  * Kubernetes' admission plug-ins in running order (pkg/kubeapiserver/options/plugins.go), and
- * Sagong's own: StartOrder.
+ * those of add-ons.
  */
 import type { Logger } from "@sagong/base";
 import type { WebhookClient } from "../webhook/webhook-client.ts";
+import type { ApiServerAddOns } from "./add-ons.ts";
 import type { AdmissionPlugin } from "./admission.ts";
 import { ALWAYS_DENY } from "./always-deny.ts";
 import { ALWAYS_PULL_IMAGES } from "./always-pull-images.ts";
@@ -37,7 +38,6 @@ import { PRIORITY } from "./priority.ts";
 import type { StaticManifests } from "./read-static-manifests.ts";
 import { RUNTIME_CLASS } from "./runtime-class.ts";
 import { SERVICE_ACCOUNT } from "./service-account.ts";
-import { START_ORDER } from "./start-order.ts";
 import { STORAGE_OBJECT_IN_USE_PROTECTION } from "./storage-object-in-use-protection.ts";
 import { mutatingPolicies } from "./policies/mutating-policies.ts";
 import { validatingPolicies } from "./policies/validating-policies.ts";
@@ -80,7 +80,7 @@ const onDemand = (plugin: AdmissionPlugin): PluginEntry => ({
 /** The registry itself charges writes to quotas, in the same transaction (`registry/quota-charges.ts`). */
 export const RESOURCE_QUOTA = "ResourceQuota";
 
-export const PLUGIN_TABLE: readonly PluginEntry[] = [
+export const pluginTable = (addOns: ApiServerAddOns = {}): readonly PluginEntry[] => [
   onDemand({ name: "AlwaysAdmit", operations: [] }),
   onDemand(NAMESPACE_AUTO_PROVISION),
   always(NAMESPACE_LIFECYCLE),
@@ -97,7 +97,8 @@ export const PLUGIN_TABLE: readonly PluginEntry[] = [
   {
     name: POD_SECURITY,
     isDefault: true,
-    make: (_, configuration) => podSecurity(podSecuritySettings(configuration)),
+    make: (_, configuration) =>
+      podSecurity({ ...podSecuritySettings(configuration), privileges: addOns.privileges }),
   },
   {
     name: "PodNodeSelector",
@@ -131,7 +132,7 @@ export const PLUGIN_TABLE: readonly PluginEntry[] = [
   always(POD_TOPOLOGY_LABELS),
   always(NODE_DECLARED_FEATURE_VALIDATOR),
   always(POD_RESIZE_VALIDATOR),
-  always(START_ORDER),
+  ...(addOns.plugins ?? []).map(always),
   {
     name: "MutatingAdmissionPolicy",
     isDefault: true,

@@ -6,13 +6,17 @@ import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { parseKubernetesYaml } from "@sagong/api/codec";
 import { errorText } from "@sagong/base";
-import { PLUGIN_TABLE } from "./plugin-table.ts";
+import type { ApiServerAddOns } from "./add-ons.ts";
+import { pluginTable } from "./plugin-table.ts";
 import { AdmissionSettingsError } from "./settings-error.ts";
 
 const VERSIONS: readonly unknown[] = ["apiserver.config.k8s.io/v1", "apiserver.k8s.io/v1alpha1"];
 
 /** Throws `AdmissionSettingsError`, with the file's name. */
-export function readAdmissionFile(path: string): ReadonlyMap<string, unknown> {
+export function readAdmissionFile(
+  path: string,
+  addOns?: ApiServerAddOns,
+): ReadonlyMap<string, unknown> {
   const {
     kind,
     apiVersion,
@@ -26,7 +30,7 @@ export function readAdmissionFile(path: string): ReadonlyMap<string, unknown> {
   const configurations = new Map<string, unknown>();
   for (const [i, plugin] of (plugins as readonly unknown[]).entries()) {
     const { name, path: file, configuration } = Object(plugin) as Readonly<Record<string, unknown>>;
-    const known = PLUGIN_TABLE.find((one) => one.name === name);
+    const known = pluginTable(addOns).find((one) => one.name === name);
     if (!known)
       throw error(`plugins[${i}].name: there is no admission plug-in ${JSON.stringify(name)}`);
     if (file !== undefined && typeof file !== "string")

@@ -56,7 +56,9 @@ async function admitNewPod(request: AdmissionRequest, reader: AdmissionReader): 
     );
   }
   const newName = (base: string): string => generateName(base, reader.random);
-  const asked = wantsToken(pod, account) ? withTokenVolume(pod.spec, newName) : pod.spec;
+  const asked = wantsToken(pod, account, request.addOns)
+    ? withTokenVolume(pod.spec, newName)
+    : pod.spec;
   const spec = { ...asked, serviceAccountName: name, serviceAccount: name };
   const secrets = imagePullSecrets.length > 0 ? imagePullSecrets : account?.imagePullSecrets;
   return { ...pod, spec: secrets ? { ...spec, imagePullSecrets: secrets } : spec };
@@ -74,7 +76,10 @@ function admitMirror(request: AdmissionRequest, pod: Pod): Pod {
   if (pod.spec?.serviceAccountName)
     throw admissionForbidden(request, "a mirror pod may not reference service accounts");
   const { [MIRROR_ANNOTATION]: _mark, ...annotations } = pod.metadata.annotations ?? {};
-  const used = podReferences({ ...pod, metadata: { ...pod.metadata, annotations } });
+  const used = podReferences(
+    { ...pod, metadata: { ...pod.metadata, annotations } },
+    request.addOns?.secretAnnotation,
+  );
   if (used.some(({ resource }) => resource === "secrets"))
     throw admissionForbidden(request, "a mirror pod may not reference secrets");
   return pod;

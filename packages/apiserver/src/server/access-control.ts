@@ -41,7 +41,7 @@ import type { Registry } from "../registry/registry.ts";
 export class AccessControl {
   readonly authorizer: Authorizer;
   readonly #policy = new RbacPolicy();
-  readonly #graph = new NodeGraph();
+  readonly #graph: NodeGraph;
   readonly #reflectors: ObjectReflector[] = [];
   #pods: ObjectReflector | undefined;
   #isReady = false;
@@ -57,7 +57,11 @@ export class AccessControl {
   #known: UnionAuthorizer;
 
   /** `authorizers` are asked in this order, after the check for cluster admins. */
-  constructor(authorizers: readonly OpenedAuthorizer[] = ["Node", "RBAC"]) {
+  constructor(
+    authorizers: readonly OpenedAuthorizer[] = ["Node", "RBAC"],
+    secretAnnotation?: string,
+  ) {
+    this.#graph = new NodeGraph(secretAnnotation);
     const nodes = new NodeAuthorizer({
       graph: this.#graph,
       rules: KUBERNETES_ROLES["system:node"] ?? [],

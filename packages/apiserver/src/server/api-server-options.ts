@@ -5,6 +5,7 @@ import type { FlagTexts } from "@sagong/client/controller";
 import type { KeyPair } from "@sagong/client/pki";
 import type { EtcdClientOptions } from "@sagong/kv/client";
 import type { Channel, Transport } from "@sagong/rpc";
+import type { ApiServerAddOns } from "../admission/add-ons.ts";
 import type { AdmissionSettings } from "../admission/admission-settings.ts";
 import type { AuditSettings } from "../audit/open-audit.ts";
 import type { AuthenticationOptions } from "../authentication/authentication-options.ts";
@@ -14,6 +15,7 @@ import type { KubernetesFormat } from "../storage/kubernetes-format.ts";
 import type { InFlightLimits } from "./in-flight.ts";
 
 export interface StartApiServerOptions {
+  readonly addOns?: ApiServerAddOns | undefined;
   /** Store endpoints (`http://host:port`), or channels if the store is in this process. */
   readonly storeEndpoints?: readonly string[];
   readonly storeChannels?: readonly Channel[];

@@ -23,6 +23,8 @@ export interface ApiServerDependencies {
   readonly logger: Logger;
   /** Orders requests under load. If undefined, all requests are accepted up to `limits`. */
   readonly fairness?: PriorityAndFairness | undefined;
+  /** See `ApiServerAddOns`. */
+  readonly agentActions?: readonly string[] | undefined;
   /** Undefined: there is no audit log. */
   readonly audit?: AuditTrail | undefined;
   /** Additional metrics for `/metrics`. */

@@ -11,16 +11,15 @@ import { type Activity, errStyleOf, withActivity } from "@sagong/base/terminal";
 import {
   createStabilityCheck,
   followObjects,
-  judgeReadiness,
   ObjectError,
-  type PodProblem,
-  podReadinessProblem,
-  type Verdict,
-  verdictText,
   waitUntilReady,
 } from "@sagong/client/objects";
 import { LogFollower, type Session } from "@sagong/client/session";
 import type { App } from "../project/project-apps.ts";
+import { judgeReadiness } from "../readiness/judge-readiness.ts";
+import { type PodProblem, podReadinessProblem } from "../readiness/pod-problem.ts";
+import { verdictText } from "../readiness/verdict-text.ts";
+import type { Verdict } from "../readiness/verdict.ts";
 import type { AppLog } from "./app-log.ts";
 import { takenPortText } from "./check-free-ports.ts";
 import { explainApp } from "./explain-app.ts";

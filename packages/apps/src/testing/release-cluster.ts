@@ -2,6 +2,7 @@
  * An in-memory cluster for tests of releases: the real API server and workload controllers, and a
  * simulated node. The name of a pod's image decides what the pod does.
  */
+import { API_SERVER_ADD_ONS } from "@sagong/addons/apiserver";
 import { isApiError, keyOf, PODS } from "@sagong/api";
 import type { ContainerState, Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { ApiServer, createAdmission } from "@sagong/apiserver";
@@ -63,7 +64,11 @@ export async function openReleaseCluster({
   clock = realClock(),
 }: ReleaseClusterOptions = {}): Promise<ReleaseCluster> {
   const admission =
-    hasNodes && createAdmission({ disabled: NOT_ADMITTED }, { logger: silentLogger });
+    hasNodes &&
+    createAdmission(
+      { disabled: NOT_ADMITTED, addOns: API_SERVER_ADD_ONS },
+      { logger: silentLogger },
+    );
   const cluster = await openMemoryCluster({ clock, schema, ...(admission && { admission }) });
   const { client, registry } = cluster;
   schema = cluster.schema;

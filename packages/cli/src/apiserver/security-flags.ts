@@ -2,6 +2,7 @@
  * The flags of `sagong apiserver` for security and load. `sagong start` and similar commands pass
  * them on, so they apply wherever the API server runs. Most names are those of kube-apiserver.
  */
+import { API_SERVER_ADD_ONS } from "@sagong/addons/apiserver";
 import {
   AdmissionSettingsError,
   AuthorizationSettingsError,
@@ -51,17 +52,17 @@ export function addClusterFlags(program: Program): Program {
     .option(
       "--enable-admission-plugins <names>",
       `admission plug-ins to enable, comma-separated: ${pluginNames(false).join(", ")}`,
-      (text) => read(() => parsePluginNames("enable-admission-plugins", text)),
+      (text) => read(() => parsePluginNames("enable-admission-plugins", text, API_SERVER_ADD_ONS)),
     )
     .option(
       "--disable-admission-plugins <names>",
-      `admission plug-ins to disable, comma-separated: ${pluginNames(true).join(", ")}`,
-      (text) => read(() => parsePluginNames("disable-admission-plugins", text)),
+      `admission plug-ins to disable, comma-separated: ${pluginNames(true, API_SERVER_ADD_ONS).join(", ")}`,
+      (text) => read(() => parsePluginNames("disable-admission-plugins", text, API_SERVER_ADD_ONS)),
     )
     .option(
       "--admission-control-config-file <file>",
       "AdmissionConfiguration with the settings of admission plug-ins",
-      (path) => read(() => readAdmissionFile(path)),
+      (path) => read(() => readAdmissionFile(path, API_SERVER_ADD_ONS)),
     )
     .option("--allow-privileged [boolean]", "accept privileged containers", parseBooleanFlag, true);
   return addServerPolicyFlags(addAuthorizationFlags(addAuthenticationFlags(program)));
@@ -77,7 +78,7 @@ export function clusterSettings(program: Program): ClusterSettings | string {
     configurations: flags.admissionControlConfigFile,
   };
   try {
-    checkPluginNames(admission);
+    checkPluginNames({ ...admission, addOns: API_SERVER_ADD_ONS });
     const authentication = authenticationOf(program);
     return {
       admission,

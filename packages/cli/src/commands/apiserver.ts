@@ -1,4 +1,5 @@
 /** `sagong apiserver`: the Kubernetes API on a Sagong or etcd store. */
+import { API_SERVER_ADD_ONS } from "@sagong/addons/apiserver";
 import { startApiServer } from "@sagong/apiserver";
 import type { Io } from "@sagong/base/terminal";
 import { readServerFlags } from "../apiserver/server-flags.ts";
@@ -12,7 +13,8 @@ export async function apiserverCommand(args: readonly string[], io: Io): Promise
     {
       name: "apiserver",
       logLevel,
-      start: (surroundings) => startApiServer(toOptions(surroundings), surroundings),
+      start: (surroundings) =>
+        startApiServer({ ...toOptions(surroundings), addOns: API_SERVER_ADD_ONS }, surroundings),
     },
     io,
   );

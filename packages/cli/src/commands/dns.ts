@@ -1,4 +1,5 @@
 /** `sagong dns`: DNS for services and pods, with any Kubernetes API server. */
+import { DNS_ADD_ONS } from "@sagong/addons/dns";
 import type { SocketAddress } from "@sagong/api/meta";
 import type { LogLevel } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
@@ -67,7 +68,7 @@ export async function dnsCommand(args: readonly string[], io: Io): Promise<numbe
       logLevel,
       start: (surroundings) =>
         withApiClient(kubeconfig, surroundings, (dependencies) =>
-          startDns({ ...options, metricsAt }, dependencies),
+          startDns({ ...options, metricsAt, addOns: DNS_ADD_ONS }, dependencies),
         ),
     },
     io,

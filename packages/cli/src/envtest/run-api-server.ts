@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { API_SERVER_ADD_ONS } from "@sagong/addons/apiserver";
 import { startApiServer, type StartApiServerOptions } from "@sagong/apiserver";
 import type { Io } from "@sagong/base/terminal";
 import { readServerFlags } from "../apiserver/server-flags.ts";
@@ -88,7 +89,7 @@ async function startParts(
     const store = settings.realEtcd ? undefined : await startMemoryStore(undefined, surroundings);
     if (store) parts.push(store);
     const channels = store && { storeChannels: [store.memoryChannel()] };
-    const all = { ...options, ...channels, pkiDir };
+    const all = { ...options, ...channels, pkiDir, addOns: API_SERVER_ADD_ONS };
     const api = await startApiServer(all, surroundings);
     parts.push(api);
     if (settings.controllers !== "none") {

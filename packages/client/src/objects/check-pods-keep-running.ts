@@ -11,7 +11,7 @@ import type { Deadline } from "./deadline.ts";
 import type { ServerResource } from "./discovery.ts";
 import { objectPods } from "./object-pods.ts";
 import type { ObjectSession } from "./object-session.ts";
-import { judgeReadiness } from "./readiness/judge-readiness.ts";
+import { judgeStatus } from "./readiness/judge-status.ts";
 import { MOMENT_MAX_MS, SETTLED_MS } from "./readiness/stability-check.ts";
 
 /** Node.js needs 40 ms to reach the first line of a program. */
@@ -39,7 +39,7 @@ export async function findCrashReason(
   const { clock } = session;
   const before = await podsToCheck(session, resource, object);
   const hasSettled = (pod: Pod): boolean => isSettled(pod, clock.wallMs());
-  const first = judgeReadiness({ resource, object, pods: before, hasSettled });
+  const first = judgeStatus({ resource, object, pods: before, hasSettled });
   if (first.kind === "ready") return undefined;
   const momentMs = Math.min(Math.max(waitedMs, MOMENT_MIN_MS), MOMENT_MAX_MS);
   await delay(clock, momentMs, limit.signal).catch((error: unknown) => {
@@ -48,7 +48,7 @@ export async function findCrashReason(
   const runs = new Set(before.map(podRunId));
   const isUp = (pod: Pod): boolean => isReady(pod) && runs.has(podRunId(pod));
   const pods = await podsToCheck(session, resource, object);
-  const { kind, pod: fallen } = judgeReadiness({ resource, object, pods, hasSettled: isUp });
+  const { kind, pod: fallen } = judgeStatus({ resource, object, pods, hasSettled: isUp });
   if (pods.length > 0 && kind === "ready") return undefined;
   return `${fallen ? `pod ${fallen.metadata.name}` : "it"} was ready, and did not stay up`;
 }

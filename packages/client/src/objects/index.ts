@@ -47,13 +47,9 @@ export { podPort } from "./pod-port.ts";
 export { readDocuments } from "./read-documents.ts";
 export { readRecentChanges, type RecentChangesQuery } from "./read-recent-changes.ts";
 export { type ClusterUsage, readClusterUsage, readUsage } from "./read-usage.ts";
-export { judgeReadiness } from "./readiness/judge-readiness.ts";
-export { type PodProblem, podProblemText, podReadinessProblem } from "./readiness/pod-problem.ts";
-export { countCrashes } from "./readiness/release-policy.ts";
+export { judgeStatus, type Observation } from "./readiness/judge-status.ts";
 export { createStabilityCheck } from "./readiness/stability-check.ts";
 export { readinessOf } from "./readiness/status-readiness.ts";
-export type { Verdict } from "./readiness/verdict.ts";
-export { verdictText } from "./readiness/verdict-text.ts";
 export { applyOrRecreate } from "./recreate-object.ts";
 export { restartPatch } from "./restart-patch.ts";
 export {

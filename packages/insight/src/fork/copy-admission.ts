@@ -1,4 +1,5 @@
 /** The admission of a fork: the API server's default plug-ins, with the copied policies. */
+import { API_SERVER_ADD_ONS } from "@sagong/addons/apiserver";
 import { RESOURCE_CLAIM_TEMPLATES, RESOURCE_CLAIMS, type Resource } from "@sagong/api";
 import { loadDeviceSelectors } from "@sagong/api/cel";
 import {
@@ -56,7 +57,7 @@ export function createCopyAdmission(unseen: readonly string[], isForeign = false
     ...(isForeign ? ["StartOrder"] : []),
     ...unseen.flatMap((resource) => PLUGINS_OF_CLASSES[resource] ?? []),
   ];
-  return createAdmission({ disabled }, { logger: silentLogger });
+  return createAdmission({ disabled, addOns: API_SERVER_ADD_ONS }, { logger: silentLogger });
 }
 
 /** Imports the code for CEL expressions if it is needed. Virtual time would not wait for the disk. */

@@ -1,4 +1,5 @@
 /** Everything that runs in a cluster runs in a fork, or is left out with a reason. */
+import { API_SERVER_ADD_ONS } from "@sagong/addons/apiserver";
 import { controllerAddOns } from "@sagong/addons/controllers";
 import { type Resource, SERVICE_ACCOUNTS } from "@sagong/api";
 import { pluginNames } from "@sagong/apiserver";
@@ -93,7 +94,7 @@ it("each resource that the controllers and the scheduler watch is copied, or has
 
 it("each default admission plug-in runs in a fork, or is left out with a reason", () => {
   const chain = createCopyAdmission([]);
-  expect(pluginNames(true).filter((name) => !chain.has(name))).toEqual(
+  expect(pluginNames(true, API_SERVER_ADD_ONS).filter((name) => !chain.has(name))).toEqual(
     Object.keys(LEFT_OUT_PLUGINS),
   );
 });

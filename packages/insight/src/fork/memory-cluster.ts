@@ -1,5 +1,6 @@
 /** Runs the API server's registry on in-memory storage, for forks and tests. */
 import { randomUUID } from "node:crypto";
+import { API_SERVER_ADD_ONS } from "@sagong/addons/apiserver";
 import {
   keyOf,
   type KubeObject,
@@ -13,7 +14,7 @@ import type { ServiceCIDR } from "@sagong/api/gen/networking-v1";
 import { isReview, SERVICE_CIDRS, serviceKind } from "@sagong/api/kinds";
 import { loadSchema } from "@sagong/api/load-schema";
 import { ServerSchema } from "@sagong/api/schema";
-import type { AdmissionChain } from "@sagong/apiserver";
+import { type AdmissionChain, createAdmission } from "@sagong/apiserver";
 import { InProcessClient, Registry } from "@sagong/apiserver/registry";
 import {
   MemoryStorage,
@@ -54,7 +55,7 @@ export async function openMemoryCluster({
   clock,
   schema = new ServerSchema(loadSchema()),
   objects,
-  admission,
+  admission = createAdmission({ addOns: API_SERVER_ADD_ONS }, { logger: silentLogger }),
   authorizer,
   serviceIps = serviceIpsOf(objects),
 }: MemoryClusterOptions): Promise<MemoryCluster> {
@@ -69,7 +70,7 @@ export async function openMemoryCluster({
     logger: silentLogger,
     newUid: randomUUID,
     catalogue,
-    ...(admission ? { admission } : {}),
+    admission,
     ...(authorizer ? { authorizer } : {}),
   });
   const client = new InProcessClient({ registry, schema, clock });

@@ -1,13 +1,10 @@
 /** The fields of a pod that the DNS server keeps. Pure. */
 import type { Stored } from "@sagong/api";
-import { NAMES } from "@sagong/api/extensions";
 import type { Pod, PodSpec, PodStatus } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { refuseWrite, trimmed } from "@sagong/client/informer";
 
-/** A pod with the annotation `sagong.dev/names` stays whole, because its records need more. */
 export function addressFieldsOf(pod: Stored<Pod>): Stored<Pod> {
-  if (pod.metadata.annotations?.[NAMES] !== undefined) return pod;
   const { name, namespace, uid, resourceVersion } = pod.metadata;
   const { phase, podIPs, hostIP, hostIPs } = pod.status ?? {};
   const toJSON = refuseWrite;

@@ -1,5 +1,5 @@
 /** Finds the objects for DNS records in informers. */
-import { ENDPOINT_SLICES, PODS, SERVICES } from "@sagong/api";
+import { ENDPOINT_SLICES, PODS, SERVICES, type Stored } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import {
@@ -8,7 +8,8 @@ import {
   type ControllerContext,
   ROUTED_SLICES,
 } from "@sagong/client/controller";
-import type { IndexDefinition, Projection } from "@sagong/client/informer";
+import type { IndexDefinition, Informer } from "@sagong/client/informer";
+import type { DnsAddOns } from "./add-ons.ts";
 import { addressFieldsOf, hasAddress } from "./address-fields.ts";
 import { BY_SENDER_ADDRESS } from "./is-stranger.ts";
 import { addressesOf } from "./zone/cluster-zone.ts";
@@ -26,19 +27,19 @@ const SLICES_BY_ADDRESS: IndexDefinition<EndpointSlice> = {
  * Selects pods with an address, because only these have a DNS name. Watching the other pods would
  * waste time.
  */
-export const WITH_ADDRESS: {
-  readonly fieldSelector: string;
-  readonly projection: Projection<Pod>;
-} = {
-  fieldSelector: "status.podIP!=",
-  projection: { name: "dns", project: addressFieldsOf },
-};
+export function podsWithAddress(context: ControllerContext, addOns?: DnsAddOns): Informer<Pod> {
+  const project = (pod: Stored<Pod>): Stored<Pod> =>
+    addOns?.needsWholePod(pod) ? pod : addressFieldsOf(pod);
+  return context.informer(PODS, {
+    fieldSelector: "status.podIP!=",
+    projection: { name: "dns", project },
+  });
+}
 
-export function informerDirectory(context: ControllerContext): Directory {
-  const [services, slices, pods] = [
+export function informerDirectory(context: ControllerContext, pods: Informer<Pod>): Directory {
+  const [services, slices] = [
     context.informer(SERVICES),
     context.informer(ENDPOINT_SLICES, ROUTED_SLICES),
-    context.informer(PODS, WITH_ADDRESS),
   ];
   const servicesByNamespace = services.index(BY_NAMESPACE);
   const servicesByAddress = services.index(SERVICES_BY_ADDRESS);

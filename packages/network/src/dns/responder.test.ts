@@ -7,7 +7,6 @@ import { RCODE } from "./query.ts";
 import { Responder } from "./responder.ts";
 import type { Forwarder } from "./upstream/forwarder.ts";
 import { ClusterZone } from "./zone/cluster-zone.ts";
-import { PeerNames } from "./zone/peer-names.ts";
 
 const zone = new ClusterZone("cluster.local", {
   service: () => undefined,
@@ -17,11 +16,10 @@ const zone = new ClusterZone("cluster.local", {
   servicesAt: () => [],
   slicesAt: () => [],
 });
-const peers = new PeerNames(
-  zone.name,
-  { withUid: () => undefined, at: () => undefined, named: () => [] },
-  { service: () => undefined },
-);
+const peers = {
+  isFromUnknownPod: (name: string) => name.includes(".peers."),
+  addressesOf: (name: string) => (name.includes(".peers.") ? [] : undefined),
+};
 const parts = {
   zone,
   peers,

@@ -1,6 +1,7 @@
 /** Answers a DNS message from the cluster's records or with the help of upstream servers. */
 import { type Clock, delay, type Logger, errorText, type Random, randomBelow } from "@sagong/base";
 import { type Answer, decode, type Question } from "dns-packet";
+import type { PrivateNames } from "./add-ons.ts";
 import type { DnsMetrics } from "./dns-metrics.ts";
 import {
   opcodeOf,
@@ -15,12 +16,11 @@ import {
 import { type Forwarder, withId } from "./upstream/forwarder.ts";
 import { WaitSlots } from "./waiting-places.ts";
 import { addressRecord, type ClusterZone } from "./zone/cluster-zone.ts";
-import type { PeerNames } from "./zone/peer-names.ts";
 import type { ZoneRecord } from "./zone/record.ts";
 
 export interface ResponderParts {
   readonly zone: ClusterZone;
-  readonly peers: PeerNames;
+  readonly peers?: PrivateNames | undefined;
   /** Whether the informers of the zone have synced. */
   readonly isReady: () => boolean;
   /** Undefined: queries for names outside the cluster are refused. */
@@ -83,9 +83,9 @@ export class Responder {
     const { peers } = this.#parts;
     const name = question.name.toLowerCase();
     // NXDOMAIN would be final, but resolvers try again after SERVFAIL.
-    if (peers.isFromUnknownPod(name) && !(await this.#waitForPod(name, from)))
+    if (peers?.isFromUnknownPod(name) && !(await this.#waitForPod(name, from)))
       return { rcode: RCODE.serverFailure };
-    const addresses = peers.addressesOf(name, from);
+    const addresses = peers?.addressesOf(name, from);
     // Other records of a headless service, such as SRV, come from the zone.
     const isOfZone = addresses?.length !== 0 && type === "SRV" && this.#parts.zone.recordsOf(name);
     return addresses && !isOfZone
@@ -100,7 +100,7 @@ export class Responder {
     const { clock, peers } = this.#parts;
     const untilMs = clock.monotonicMs() + NEW_POD_WAIT_MS;
     try {
-      while (peers.isFromUnknownPod(name) && clock.monotonicMs() < untilMs) {
+      while (peers?.isFromUnknownPod(name) && clock.monotonicMs() < untilMs) {
         if (!place.isHeld()) return false;
         await delay(clock, NEW_POD_POLL_MS);
       }

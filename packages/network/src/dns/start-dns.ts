@@ -1,5 +1,4 @@
 /** Starts a DNS server for the names in a cluster. Queries for all other names are forwarded. */
-import { PODS } from "@sagong/api";
 import type { SocketAddress } from "@sagong/api/meta";
 import {
   type ComponentDependencies,
@@ -7,15 +6,14 @@ import {
   PublishedService,
   type RunningComponent,
 } from "@sagong/client/controller";
+import type { DnsAddOns } from "./add-ons.ts";
 import { DnsMetrics } from "./dns-metrics.ts";
-import { informerDirectory, WITH_ADDRESS } from "./informer-directory.ts";
-import { informerPeers } from "./informer-peers.ts";
+import { informerDirectory, podsWithAddress } from "./informer-directory.ts";
 import { BY_SENDER_ADDRESS, isStranger } from "./is-stranger.ts";
 import { DnsListener } from "./listener.ts";
 import { Responder } from "./responder.ts";
 import { Forwarder, systemServers } from "./upstream/forwarder.ts";
 import { ClusterZone } from "./zone/cluster-zone.ts";
-import { PeerNames } from "./zone/peer-names.ts";
 
 export const DNS_DEFAULTS = {
   clusterDomain: "cluster.local",
@@ -24,6 +22,7 @@ export const DNS_DEFAULTS = {
 } as const;
 
 export interface DnsOptions {
+  readonly addOns?: DnsAddOns | undefined;
   /** Address to listen on. Port 0: any free port. */
   readonly listen: SocketAddress;
   readonly clusterDomain?: string | undefined;
@@ -64,6 +63,7 @@ export async function startDns(
     clusterDomain = DNS_DEFAULTS.clusterDomain,
     upstream,
     metricsAt,
+    addOns,
     ...published
   }: DnsOptions,
   dependencies: ComponentDependencies,
@@ -71,9 +71,10 @@ export async function startDns(
   const { clock, logger, random } = dependencies;
   const context = new ControllerContext(dependencies);
   let isReady = false;
-  const directory = informerDirectory(context);
+  const pods = podsWithAddress(context, addOns);
+  const directory = informerDirectory(context, pods);
   const zone = new ClusterZone(clusterDomain.toLowerCase(), directory);
-  const peers = new PeerNames(zone.name, informerPeers(context), directory);
+  const peers = addOns?.openPrivateNames(zone.name, pods, directory);
   // Excludes our own address, which would cause a loop if the machine uses this server.
   const servers = (): readonly SocketAddress[] =>
     (upstream ?? systemServers()).filter(
@@ -82,7 +83,7 @@ export async function startDns(
   const forwarder = upstream?.length === 0 ? undefined : new Forwarder(servers, { clock });
   const metrics = new DnsMetrics({ clock, host: listen.host, cache: forwarder?.cache });
   const around = { forwarder, clock, random, logger, metrics };
-  const senders = context.informer(PODS, WITH_ADDRESS).index(BY_SENDER_ADDRESS);
+  const senders = pods.index(BY_SENDER_ADDRESS);
   const isOfCluster = (address: string): boolean => address === listen.host || senders.has(address);
   const responder = new Responder({
     zone,

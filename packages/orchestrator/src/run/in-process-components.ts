@@ -253,7 +253,13 @@ export async function runDns({ layout, api, parts, ...around }: InProcessCluster
   const client = api.inProcessClient(componentUser("system:kube-dns"));
   const logger = around.logger.with({ part: "dns" });
   const dns = await startDns(
-    { listen: { host, port }, clusterIp, nodeName, metricsAt },
+    {
+      listen: { host, port },
+      clusterIp,
+      nodeName,
+      metricsAt,
+      addOns: await around.addOns.loadDns?.(),
+    },
     { ...around, logger, client },
   );
   parts.push(dns);

@@ -125,7 +125,7 @@ export async function runSingle(
         ...around,
         store,
         progress,
-        options: dependencies.apiServer,
+        options: { ...dependencies.apiServer, addOns: addOns.apiServer },
       });
       parts.push(server);
       await waitForBootstrap(server, { clock, signal });

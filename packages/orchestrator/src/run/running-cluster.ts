@@ -1,8 +1,9 @@
 /** Types that `runProcesses()` and `runSingle()` share. */
-import type { StartApiServerOptions } from "@sagong/apiserver";
+import type { ApiServerAddOns, StartApiServerOptions } from "@sagong/apiserver";
 import type { Clock } from "@sagong/base";
 import type { ClusterPki } from "@sagong/client/pki";
 import type { ControllerAddOns } from "@sagong/controllers";
+import type { DnsAddOns } from "@sagong/network/dns";
 import type { NodeAddOns } from "@sagong/node/for-add-ons";
 import type { ProgressReporter } from "./progress.ts";
 import type { Supervisor } from "./supervisor.ts";
@@ -35,6 +36,8 @@ export interface ClusterDependencies {
 
 /** The program's additions to each component. */
 export interface ClusterAddOns {
+  readonly apiServer?: ApiServerAddOns;
+  readonly loadDns?: () => Promise<DnsAddOns>;
   readonly controllers?: (cluster: { readonly hasIngress: boolean }) => ControllerAddOns;
   readonly node?: NodeAddOns;
 }

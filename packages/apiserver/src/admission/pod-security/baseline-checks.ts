@@ -1,6 +1,5 @@
 /** Checks of the level `baseline`, which forbids known privilege escalations. Sorted by id, like in Kubernetes. */
 import { allContainers } from "@sagong/api";
-import { NETWORK_SYSCTLS, ULIMITS } from "@sagong/api/extensions";
 import type { Container, LifecycleHandler, Probe } from "@sagong/api/gen/core-v1";
 import {
   type Check,
@@ -229,12 +228,13 @@ export const createSysctlCheck =
     return { reason: "forbidden sysctls", detail: found.join(", ") };
   };
 
-/** Sagong's own check. The ulimits `nice` and `rtprio` let a process take the CPU from all others. */
-export const kernelAnnotations: Check = ({ metadata }) => {
-  const { [NETWORK_SYSCTLS]: sysctls, [ULIMITS]: ulimits = "" } = metadata?.annotations ?? {};
-  if (sysctls === undefined && !/nice|rtprio/.test(ulimits)) return undefined;
-  const detail = `pod must not set ${NETWORK_SYSCTLS}, or nice or rtprio in ${ULIMITS}`;
-  return { reason: "kernel settings", detail };
+/** Sagong's own check, of the annotations that an add-on has declared. */
+export const privilegedAnnotations: Check = ({ metadata, privileges }) => {
+  const isGranted = Object.entries(privileges?.patterns ?? {}).some(([key, pattern]) => {
+    const value = metadata?.annotations?.[key];
+    return value !== undefined && pattern.test(value);
+  });
+  return isGranted ? privileges : undefined;
 };
 
 export const windowsHostProcess: Check = (pod) => {

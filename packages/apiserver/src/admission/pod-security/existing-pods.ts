@@ -9,18 +9,26 @@ import { hasEnded } from "@sagong/api/types";
 import { addToGroup } from "@sagong/base";
 import { findViolations } from "./find-violations.ts";
 import { type LevelVersion, levelVersionText } from "./pod-policy.ts";
+import type { PodOrTemplate } from "./violation.ts";
 
 /** Maximum number of checked pods (defaultNamespaceMaxPodsToCheck). */
 const MAX_PODS = 3_000;
 
 export function existingPodWarnings(
   pods: readonly Stored<Pod>[],
-  { namespace, enforce }: { readonly namespace: string; readonly enforce: LevelVersion },
+  {
+    namespace,
+    enforce,
+    privileges,
+  }: Pick<PodOrTemplate, "privileges"> & {
+    readonly namespace: string;
+    readonly enforce: LevelVersion;
+  },
 ): readonly string[] {
   const checked = sortOnePerOwnerFirst(pods).slice(0, MAX_PODS);
   const found = new Map<string, string[]>();
   for (const { metadata, spec } of checked) {
-    const violations = spec ? findViolations({ metadata, spec }, enforce) : [];
+    const violations = spec ? findViolations({ metadata, spec, privileges }, enforce) : [];
     if (violations.length === 0) continue;
     const why = violations.map(({ reason }) => reason).join(", ");
     addToGroup(found, why, metadata.name);

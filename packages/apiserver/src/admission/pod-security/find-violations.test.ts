@@ -1,3 +1,4 @@
+import { API_SERVER_ADD_ONS } from "@sagong/addons/apiserver";
 import type { Container, PodSpec, SecurityContext } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import type { LevelVersion } from "./pod-policy.ts";
@@ -123,6 +124,7 @@ it.each([
   [{ "sagong.dev/ulimits": "rtprio=9:9" }, 1],
   [{ "sagong.dev/ulimits": "nofile=9:9" }, 0],
 ])("the annotations %j have %i violations of the baseline", (annotations, count) => {
-  const pod = { metadata: { annotations }, spec: { containers: [container()] } };
+  const { privileges } = API_SERVER_ADD_ONS;
+  const pod = { metadata: { annotations }, spec: { containers: [container()] }, privileges };
   expect(findViolations(pod, { level: "baseline", version: "latest" })).toHaveLength(count);
 });

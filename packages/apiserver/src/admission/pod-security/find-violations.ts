@@ -6,7 +6,7 @@ import {
   hostPathVolumes,
   hostPorts,
   hostProbes,
-  kernelAnnotations,
+  privilegedAnnotations,
   checkPrivileged,
   procMount,
   seccompAnnotations,
@@ -50,7 +50,7 @@ const BASELINE: ReadonlyMap<string, Forms> = new Map<string, Forms>([
   ["hostPorts", [[0, hostPorts]]],
   ["hostProbes", [[34, hostProbes]]],
   ["hostProcesses", [[0, hostProcesses]]],
-  ["kernelAnnotations", [[0, kernelAnnotations]]],
+  ["kernelAnnotations", [[0, privilegedAnnotations]]],
   ["privileged", [[0, checkPrivileged]]],
   [
     "procMount",

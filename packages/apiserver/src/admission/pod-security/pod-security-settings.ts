@@ -4,6 +4,7 @@
  */
 import { writeJson } from "@sagong/api/codec";
 import { FieldErrors } from "@sagong/api/validation";
+import type { AnnotatedPrivileges } from "../add-ons.ts";
 import { AdmissionSettingsError } from "../settings-error.ts";
 import {
   isVersion,
@@ -20,6 +21,7 @@ export interface PodSecuritySettings {
   /** Policy for namespaces without labels. */
   readonly defaults: PodPolicy;
   readonly exemptions: Readonly<Record<Exemption, ReadonlySet<string>>>;
+  readonly privileges?: AnnotatedPrivileges | undefined;
 }
 
 const EXEMPTIONS = ["usernames", "namespaces", "runtimeClasses"] as const;

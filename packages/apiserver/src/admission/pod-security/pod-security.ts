@@ -3,12 +3,12 @@
  * create violating pods are accepted with a warning (k8s.io/pod-security-admission,
  * admission/admission.go). Changes nothing.
  */
-import { invalid, type KubeObject, NAMESPACES, PODS, RUNTIME_CLASSES } from "@sagong/api";
-import { NETWORK_SYSCTLS, ULIMITS } from "@sagong/api/extensions";
-import type { Namespace, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
+import { invalid, NAMESPACES, PODS, RUNTIME_CLASSES } from "@sagong/api";
+import type { Namespace, Pod } from "@sagong/api/gen/core-v1";
 import { FieldErrors } from "@sagong/api/validation";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.ts";
 import { admissionForbidden } from "../admission-forbidden.ts";
+import { podOrTemplateOf, TEMPLATES } from "../pod-or-template.ts";
 import { existingPodWarnings } from "./existing-pods.ts";
 import { findViolations, violationText } from "./find-violations.ts";
 import { isHostProcessCheck } from "./host-processes.ts";
@@ -23,17 +23,6 @@ import {
 import type { PodSecuritySettings } from "./pod-security-settings.ts";
 import type { PodOrTemplate } from "./violation.ts";
 
-const TEMPLATES: readonly string[] = [
-  "cronjobs.batch",
-  "daemonsets.apps",
-  "deployments.apps",
-  "jobs.batch",
-  "podtemplates",
-  "replicasets.apps",
-  "replicationcontrollers",
-  "statefulsets.apps",
-];
-
 export const POD_SECURITY = "PodSecurity";
 
 export function podSecurity(settings: PodSecuritySettings): AdmissionPlugin {
@@ -46,7 +35,7 @@ export function podSecurity(settings: PodSecuritySettings): AdmissionPlugin {
       if (request.kind.resource === "namespaces")
         return validateNamespace(request, reader, settings);
       const isPod = request.kind.resource === "pods";
-      if (isPod && !isSignificantPodChange(request)) return undefined;
+      if (isPod && !isSignificantPodChange(request, settings)) return undefined;
       return validatePods(request, reader, settings);
     },
   };
@@ -55,7 +44,7 @@ export function podSecurity(settings: PodSecuritySettings): AdmissionPlugin {
 async function validatePods(
   request: AdmissionRequest,
   reader: AdmissionReader,
-  { defaults, exemptions }: PodSecuritySettings,
+  { defaults, exemptions, privileges }: PodSecuritySettings,
 ): Promise<void> {
   const { kind, object, context } = request;
   const { notes, user } = context;
@@ -87,7 +76,11 @@ async function validatePods(
   const runtimeClass = runtimeClassName
     ? await reader.read(RUNTIME_CLASSES, { name: runtimeClassName })
     : undefined;
-  validatePod(request, { pod: { ...pod, runtimeHandler: runtimeClass?.handler }, policy, isPod });
+  validatePod(request, {
+    pod: { ...pod, runtimeHandler: runtimeClass?.handler, privileges },
+    policy,
+    isPod,
+  });
 }
 
 function validatePod(
@@ -116,26 +109,11 @@ function validatePod(
   if (warned !== undefined) notes?.warn(`would ${warned}`);
 }
 
-/** A workload with a pod template. In a cron job, the pod template is inside the job template. */
-interface WithPodTemplate extends KubeObject {
-  readonly template?: PodTemplateSpec;
-  readonly spec?: {
-    readonly containers?: unknown;
-    readonly template?: PodTemplateSpec;
-    readonly jobTemplate?: { readonly spec?: { readonly template?: PodTemplateSpec } };
-  };
-}
-
-/** The pod or its template in the object; undefined if there is none. */
-function podOrTemplateOf(object: KubeObject): PodOrTemplate | undefined {
-  const { metadata, spec, template } = object as WithPodTemplate; // The resource determines the type.
-  if (spec?.containers) return { metadata, spec: (object as Pod).spec ?? { containers: [] } };
-  const found = template ?? spec?.template ?? spec?.jobTemplate?.spec?.template;
-  return found?.spec ? { metadata: found.metadata, spec: found.spec } : undefined;
-}
-
 /** Whether the write creates a pod, changes its images, or adds an ephemeral container. */
-function isSignificantPodChange({ object, before }: AdmissionRequest): boolean {
+function isSignificantPodChange(
+  { object, before }: AdmissionRequest,
+  { privileges }: PodSecuritySettings,
+): boolean {
   if (!before) return true;
   const imagesOf = ({ spec }: Pod): string[] =>
     [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].map(({ image = "" }) => image);
@@ -145,7 +123,7 @@ function isSignificantPodChange({ object, before }: AdmissionRequest): boolean {
   const known = new Set(addedOf(then));
   return (
     imagesOf(now).join("\n") !== imagesOf(then).join("\n") ||
-    [NETWORK_SYSCTLS, ULIMITS].some(
+    Object.keys(privileges?.patterns ?? {}).some(
       (key) => now.metadata.annotations?.[key] !== then.metadata.annotations?.[key],
     ) ||
     addedOf(now).some((one) => !known.has(one))
@@ -155,7 +133,7 @@ function isSignificantPodChange({ object, before }: AdmissionRequest): boolean {
 async function validateNamespace(
   { kind, object, before, context }: AdmissionRequest,
   reader: AdmissionReader,
-  { defaults, exemptions }: PodSecuritySettings,
+  { defaults, exemptions, privileges }: PodSecuritySettings,
 ): Promise<void> {
   const { name = "", labels } = (object as Namespace).metadata; // The resource determines the type.
   const [errors, former] = [new FieldErrors(), new FieldErrors()];
@@ -180,7 +158,11 @@ async function validateNamespace(
   const checked = pods.filter(
     ({ spec }) => !exemptions.runtimeClasses.has(spec?.runtimeClassName ?? ""),
   );
-  for (const text of existingPodWarnings(checked, { namespace: name, enforce: now.enforce }))
+  for (const text of existingPodWarnings(checked, {
+    namespace: name,
+    enforce: now.enforce,
+    privileges,
+  }))
     context.notes?.warn(text);
 }
 

@@ -7,6 +7,7 @@ import type {
   SecurityContext,
 } from "@sagong/api/gen/core-v1";
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
+import type { AnnotatedPrivileges } from "../add-ons.ts";
 
 /** A pod, or a pod template. */
 export interface PodOrTemplate {
@@ -17,6 +18,8 @@ export interface PodOrTemplate {
    * read.
    */
   readonly runtimeHandler?: string | undefined;
+  /** The annotations that grant privileges in this cluster. */
+  readonly privileges?: AnnotatedPrivileges | undefined;
 }
 
 export interface Violation {

@@ -4,7 +4,7 @@
  * volumes and enforce network policies. Pure.
  */
 import { CONTROLLER_ACCOUNTS } from "@sagong/api/access";
-import { NOTIFY_ROLE, POD_IDENTITY_SIGNER } from "@sagong/api/extensions";
+import { POD_IDENTITY_SIGNER } from "@sagong/api/extensions";
 import type { PolicyRule, Subject } from "@sagong/api/gen/rbac-v1";
 import type { NamespaceRole } from "./namespace-roles.ts";
 import { EVENTS, resourceRule, READ, READ_AND_UPDATE } from "./rules.ts";
@@ -72,7 +72,7 @@ export const COMPONENT_ROLES: Readonly<Record<string, ComponentRole>> = {
     rules: [resourceRule("create", "nodes/csi")],
   },
   // Notifications need the free space of each node's disk.
-  [NOTIFY_ROLE]: {
+  "sagong:notifications": {
     to: [userSubject("system:kube-controller-manager")],
     rules: [resourceRule("get", "nodes/proxy")],
   },

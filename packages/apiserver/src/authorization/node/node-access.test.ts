@@ -8,7 +8,7 @@ import { CLUSTER_ROLES } from "../defaults/cluster-roles.ts";
 import { NodeAuthorizer } from "./node-access.ts";
 import { NodeGraph } from "./node-graph.ts";
 
-const graph = new NodeGraph();
+const graph = new NodeGraph(BACKUP);
 const access = new NodeAuthorizer({ graph, rules: CLUSTER_ROLES["system:node"] ?? [] });
 const NODE = { name: "system:node:one", groups: ["system:nodes"] };
 const NAMESPACE = "shop";

@@ -10,7 +10,6 @@
  */
 import { keyText, type ObjectKey } from "@sagong/api";
 import { SharedParts } from "@sagong/api/codec";
-import { BACKUP } from "@sagong/api/extensions";
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import { SELECTED_NODE } from "@sagong/api/types";
 import { podReferences } from "./pod-references.ts";
@@ -29,8 +28,8 @@ export class NodeGraph {
   readonly #pods = new Map<string, KnownPod>();
   /** For each object, by resource and key, counts the pods on each node that use the object. */
   readonly #users = new Map<string, Map<string, number>>();
-  /** A claim with backups counts like a pod of its node. */
-  readonly #savedClaims = new Map<string, KnownPod>();
+  /** A claim that names a Secret counts like a pod of its node. */
+  readonly #claims = new Map<string, KnownPod>();
   readonly #volumes = new Map<string, KnownVolume>();
   /** Maps each secret to the volumes that need it for mounting. */
   readonly #mounted = new Map<string, Set<string>>();
@@ -38,6 +37,12 @@ export class NodeGraph {
   readonly #owned = new Map<string, string>();
   /** Pods of one template have equal references. */
   #sharedParts: SharedParts | undefined;
+  readonly #secretAnnotation: string | undefined;
+
+  /** `secretAnnotation` is the annotation of a pod or claim that names a Secret for its node. */
+  constructor(secretAnnotation?: string) {
+    this.#secretAnnotation = secretAnnotation;
+  }
 
   /** Whether the object is related to the node. */
   isRelated(node: string, resource: string, key: ObjectKey): boolean {
@@ -67,7 +72,7 @@ export class NodeGraph {
     const node = pod?.spec?.nodeName;
     if (!pod || !node) return;
     const { namespace } = key;
-    const references = podReferences(pod).map(({ resource, name }) =>
+    const references = podReferences(pod, this.#secretAnnotation).map(({ resource, name }) =>
       graphKey(resource, { namespace, name }),
     );
     for (const one of references) this.#count(one, node, 1);
@@ -77,14 +82,16 @@ export class NodeGraph {
   /** `claim` is undefined if it was deleted. */
   setClaim(key: ObjectKey, claim: PersistentVolumeClaim | undefined): void {
     const text = graphKey("persistentvolumeclaims", key);
-    const before = this.#savedClaims.get(text);
+    const before = this.#claims.get(text);
     if (before) for (const one of before.references) this.#count(one, before.node, -1);
-    this.#savedClaims.delete(text);
-    const { [BACKUP]: name, [SELECTED_NODE]: node } = claim?.metadata.annotations ?? {};
+    this.#claims.delete(text);
+    if (this.#secretAnnotation === undefined) return;
+    const { [this.#secretAnnotation]: name, [SELECTED_NODE]: node } =
+      claim?.metadata.annotations ?? {};
     if (!name || !node) return;
     const references = [text, graphKey("secrets", { namespace: key.namespace, name })];
     for (const one of references) this.#count(one, node, 1);
-    this.#savedClaims.set(text, { node, references });
+    this.#claims.set(text, { node, references });
   }
 
   /** `volume` is undefined if it was deleted. */

@@ -3,7 +3,6 @@
  * objects (k8s.io/kubernetes pkg/api/v1/pod, VisitPodSecretNames and VisitPodConfigmapNames). Pure.
  */
 import { allContainers } from "@sagong/api";
-import { BACKUP } from "@sagong/api/extensions";
 import type { Container, Pod, Volume } from "@sagong/api/gen/core-v1";
 import { claimNameOf, MIRROR_ANNOTATION } from "@sagong/api/types";
 
@@ -21,7 +20,10 @@ export interface PodReference {
  * The objects that the pod refers to. Empty for mirror pods, because a node must not gain access by
  * writing references.
  */
-export function podReferences(pod: Pod): readonly PodReference[] {
+export function podReferences(
+  pod: Pod,
+  /** See `ApiServerAddOns`. */ secretAnnotation?: string,
+): readonly PodReference[] {
   const { spec, metadata } = pod;
   if (!spec || metadata.annotations?.[MIRROR_ANNOTATION] !== undefined) return [];
   const { imagePullSecrets = [], volumes = [], resourceClaims = [] } = spec;
@@ -29,7 +31,7 @@ export function podReferences(pod: Pod): readonly PodReference[] {
   return [
     ...referenceIfNamed("serviceaccounts", spec.serviceAccountName || "default"),
     ...imagePullSecrets.flatMap(({ name }) => referenceIfNamed("secrets", name)),
-    ...referenceIfNamed("secrets", metadata.annotations?.[BACKUP]),
+    ...referenceIfNamed("secrets", secretAnnotation && metadata.annotations?.[secretAnnotation]),
     ...allContainers(pod).flatMap(referencesOfContainer),
     ...volumes.flatMap((volume) => referencesOfVolume(volume, metadata.name ?? "")),
     ...resourceClaims.flatMap((entry) => {

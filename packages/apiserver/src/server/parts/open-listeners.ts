@@ -60,6 +60,7 @@ export async function openListeners(
       requestTimeoutMs: options.requestTimeoutMs,
     },
     {
+      agentActions: options.addOns?.agentActions,
       ...dependencies,
       isRevoked,
       isStoreReady: () => isReady(store),

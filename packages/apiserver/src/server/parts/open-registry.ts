@@ -56,7 +56,10 @@ export async function openRegistry(
   const manifests = await readStaticManifests(options.admission ?? {}, schema, logger);
   const registry: Registry = new Registry({
     requestTimeoutMs: options.requestTimeoutMs,
-    admission: createAdmission(options.admission ?? {}, { webhooks, logger, manifests }),
+    admission: createAdmission(
+      { ...options.admission, addOns: options.addOns },
+      { webhooks, logger, manifests },
+    ),
     schema,
     storage,
     clock,
@@ -87,10 +90,13 @@ export async function openRegistry(
 }
 
 async function openAccessControl(
-  { authorization = DEFAULT_AUTHORIZERS, authorizationFile }: StartApiServerOptions,
+  { authorization = DEFAULT_AUTHORIZERS, authorizationFile, addOns }: StartApiServerOptions,
   { clock, logger, opened }: PartDependencies,
 ): Promise<AccessControl> {
-  const access = new AccessControl(await openAuthorizers(authorization, { clock, logger }));
+  const access = new AccessControl(
+    await openAuthorizers(authorization, { clock, logger }),
+    addOns?.secretAnnotation,
+  );
   if (authorizationFile !== undefined) {
     const replace = access.replace.bind(access);
     opened.add(

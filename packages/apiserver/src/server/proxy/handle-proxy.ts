@@ -9,10 +9,8 @@ import { type IncomingMessage, request as httpRequest } from "node:http";
 import { pipeline, Readable } from "node:stream";
 import { createGunzip, createGzip } from "node:zlib";
 import { badRequest, methodNotAllowed, type ServedDefinition } from "@sagong/api";
-import { imageActionOf } from "@sagong/api/extensions";
 import { errorText } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
-import { BACKUPS_PATH } from "@sagong/client/agent";
 import { type UpgradeResponse, waitForResponse } from "@sagong/client/streaming";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import { forwardBody } from "../forward-body.ts";
@@ -37,7 +35,7 @@ export async function handleProxy(call: ProxyCall): Promise<void> {
   const { info, request, response, server, signal, url } = call;
   const { namespace = "", name: id = "", proxied = "", resource } = info;
   const target = await proxyTarget({ resource, namespace, id }, server);
-  if (target.kind === "node" && !isDeployAction(call, target)) requireReadMethod(request);
+  if (target.kind === "node" && !isAgentAction(call, target)) requireReadMethod(request);
   const isUpgrade = request.takeConnection !== undefined;
   // Redirects to the path with a slash at its end, so that relative links of pages work.
   if (proxied === "" && !isUpgrade && (request.method === "GET" || request.method === "HEAD")) {
@@ -63,16 +61,16 @@ export async function handleProxy(call: ProxyCall): Promise<void> {
 }
 
 /**
- * Whether the request is one of those with which `sagong deploy` sends images, or one of
- * `sagong backup`. They need the right `create nodes/proxy`. The path must match exactly, so that it
+ * Whether the request is an action of an add-on. These need the right
+ * `create nodes/proxy`. The path must match exactly, so that it
  * cannot lead to another route.
  */
-function isDeployAction(
-  { info: { proxied = "" }, request }: ProxyCall,
+function isAgentAction(
+  { info: { proxied = "" }, request, server }: ProxyCall,
   { agent }: NodeTarget,
 ): boolean {
   const isPlainPost = request.method === "POST" && !request.takeConnection;
-  const isKnown = proxied === `/${BACKUPS_PATH}` || imageActionOf(proxied) !== undefined;
+  const isKnown = server.agentActions?.includes(proxied) ?? false;
   return isPlainPost && !agent.isKubelet && isKnown;
 }
 

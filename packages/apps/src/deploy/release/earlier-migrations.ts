@@ -5,11 +5,12 @@
 import { ifFound, JOBS, type KubeObject } from "@sagong/api";
 import { RELEASED_BY } from "@sagong/api/extensions";
 import { delay } from "@sagong/base";
-import { countCrashes, keyOfTarget, readinessOf } from "@sagong/client/objects";
+import { keyOfTarget, readinessOf } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
 import { isMigration, objectId, objectName } from "../../project/object-kinds.ts";
 import { targetOf } from "../../project/plan-project.ts";
 import { isRunning } from "../../project/project-apps.ts";
+import { countCrashes } from "../../readiness/release-policy.ts";
 import type { Release } from "./release.ts";
 import { readWorkload, type StageContext } from "./run-stage.ts";
 

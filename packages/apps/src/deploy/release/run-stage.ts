@@ -6,15 +6,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
 import { delay, errorText } from "@sagong/base";
 import { type Activity, withActivity } from "@sagong/base/terminal";
-import {
-  countCrashes,
-  createStabilityCheck,
-  judgeReadiness,
-  keyOfTarget,
-  podSelector,
-  type Verdict,
-  verdictText,
-} from "@sagong/client/objects";
+import { createStabilityCheck, keyOfTarget, podSelector } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
 import { type Session, withSignal } from "@sagong/client/session";
 import { RESTARTED_AT } from "../../dev/development-object.ts";
@@ -23,6 +15,10 @@ import { handOverVolumes } from "../../project/handover/hand-over-volumes.ts";
 import type { Handover } from "../../project/handover/plan-handover.ts";
 import { groupKind, isMigration, isWorkload, podTemplateOf } from "../../project/object-kinds.ts";
 import { needsWrite, targetOf } from "../../project/plan-project.ts";
+import { judgeReadiness } from "../../readiness/judge-readiness.ts";
+import { countCrashes } from "../../readiness/release-policy.ts";
+import { verdictText } from "../../readiness/verdict-text.ts";
+import type { Verdict } from "../../readiness/verdict.ts";
 import { RELEASE_WRITER } from "./cluster-objects.ts";
 import { RolloutError } from "./explain-failure.ts";
 import type { PlannedObject, Stage } from "./plan-stages.ts";

@@ -4,16 +4,11 @@ import { serviceState, serviceStateText } from "@sagong/api/extensions";
 import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { errorText, sleep } from "@sagong/base";
 import { printError } from "@sagong/base/terminal";
-import {
-  followObjects,
-  type LogSource,
-  type PodCommand,
-  podProblemText,
-  podReadinessProblem,
-} from "@sagong/client/objects";
+import { followObjects, type LogSource, type PodCommand } from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
 import { CommandError, type Session, withSignal } from "@sagong/client/session";
 import { isRunning } from "../../project/project-apps.ts";
+import { podProblemText, podReadinessProblem } from "../../readiness/pod-problem.ts";
 import { type OneOffOptions, oneOffPod } from "./one-off-pod.ts";
 
 export interface OneOffRun

@@ -1,5 +1,5 @@
 import type { Clock } from "@sagong/base";
-import type { Observation } from "./verdict.ts";
+import type { Observation } from "./judge-status.ts";
 
 const MOMENT_MIN_MS = 200;
 

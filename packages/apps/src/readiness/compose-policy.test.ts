@@ -2,11 +2,10 @@ import { DEPLOYMENTS, JOBS } from "@sagong/api";
 import { HEALTH_CONDITION, RESTART_POLICY, WAIT_FOR } from "@sagong/api/extensions";
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
+import { createStabilityCheck, type Observation } from "@sagong/client/objects";
 import { expect, it } from "vitest";
 import type { ComposePolicy } from "./compose-policy.ts";
 import { judgeReadiness } from "./judge-readiness.ts";
-import { createStabilityCheck } from "./stability-check.ts";
-import type { Observation } from "./verdict.ts";
 import { verdictText } from "./verdict-text.ts";
 
 function podOf(app: string, status: Partial<ContainerStatus>, isUnhealthy = false): Pod {

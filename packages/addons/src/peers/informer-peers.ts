@@ -1,13 +1,9 @@
 /** Finds the pods with the annotation `sagong.dev/names` in an informer. */
-import { PODS } from "@sagong/api";
 import { NAMES } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { ControllerContext } from "@sagong/client/controller";
-import type { IndexDefinition } from "@sagong/client/informer";
-import { hasAddress } from "./address-fields.ts";
-import { WITH_ADDRESS } from "./informer-directory.ts";
-import { BY_SENDER_ADDRESS } from "./is-stranger.ts";
-import { type Peer, type PeerDirectory, peerOf } from "./zone/peer.ts";
+import type { IndexDefinition, Informer } from "@sagong/client/informer";
+import { BY_SENDER_ADDRESS, hasAddress } from "@sagong/network/dns";
+import { type Peer, type PeerDirectory, peerOf } from "./peer.ts";
 
 /** Each version of a pod is parsed once. */
 const PARSED = new WeakMap<Pod, Peer | undefined>();
@@ -24,8 +20,7 @@ const BY_NAME: IndexDefinition<Pod> = {
   },
 };
 
-export function informerPeers(context: ControllerContext): PeerDirectory {
-  const pods = context.informer(PODS, WITH_ADDRESS);
+export function informerPeers(pods: Informer<Pod>): PeerDirectory {
   const byUid = pods.index(BY_UID);
   const byName = pods.index(BY_NAME);
   const byAddress = pods.index(BY_SENDER_ADDRESS);

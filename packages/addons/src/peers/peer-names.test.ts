@@ -5,11 +5,10 @@ import { ControllerContext } from "@sagong/client/controller";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { decode, encode, type Packet } from "dns-packet";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { informerDirectory } from "./informer-directory.ts";
-import { informerPeers } from "./informer-peers.ts";
-import { Responder } from "./responder.ts";
-import { ClusterZone } from "./zone/cluster-zone.ts";
-import { PeerNames } from "./zone/peer-names.ts";
+import { informerDirectory, podsWithAddress } from "../../../network/src/dns/informer-directory.ts";
+import { Responder } from "../../../network/src/dns/responder.ts";
+import { ClusterZone } from "../../../network/src/dns/zone/cluster-zone.ts";
+import { DNS_ADD_ONS } from "../dns.ts";
 
 const [WEB, API, DB, OTHER, PLAIN] = ["10.1.0.1", "10.1.0.2", "10.1.0.3", "10.1.0.4", "10.1.0.5"];
 const NODE = "192.0.2.1";
@@ -85,9 +84,10 @@ beforeAll(async () => {
   await createRunningPod("shared", "127.0.0.1", "front=shared");
   const random = seededRandom(1);
   context = new ControllerContext({ client, clock, random, logger: silentLogger });
-  const directory = informerDirectory(context);
+  const pods = podsWithAddress(context, DNS_ADD_ONS);
+  const directory = informerDirectory(context, pods);
   const zone = new ClusterZone("cluster.local", directory);
-  const peers = new PeerNames(zone.name, informerPeers(context), directory);
+  const peers = DNS_ADD_ONS.openPrivateNames(zone.name, pods, directory);
   const around = { clock, random, logger: silentLogger, forwarder: undefined };
   responder = new Responder({ zone, peers, isReady: () => true, ...around });
   await context.waitForSync();

@@ -14,7 +14,7 @@
  *     before it is ready.
  */
 import { PEERS_SUBDOMAIN, REPLICA_SUFFIX } from "@sagong/api/extensions";
-import type { Directory } from "./directory.ts";
+import type { Directory } from "@sagong/network/dns";
 import type { Peer, PeerDirectory } from "./peer.ts";
 
 /** Maximum number of addresses in an answer. */

@@ -7,7 +7,8 @@ import {
 } from "@sagong/api/extensions";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { Observation, Verdict } from "./verdict.ts";
+import type { Observation } from "@sagong/client/objects";
+import type { Verdict } from "./verdict.ts";
 
 export interface ComposePolicy {
   readonly kind: "compose";

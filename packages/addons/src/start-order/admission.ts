@@ -5,9 +5,8 @@
  */
 import { parseWaitFor, WAIT_FOR } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { admissionForbidden, type AdmissionPlugin } from "@sagong/apiserver";
 import { errorText } from "@sagong/base";
-import type { AdmissionPlugin } from "./admission.ts";
-import { admissionForbidden } from "./admission-forbidden.ts";
 
 export const START_ORDER: AdmissionPlugin = {
   name: "StartOrder",

@@ -3,8 +3,9 @@ import { type KubeObject, qualifiedResource } from "@sagong/api";
 import { hasFinished, serviceState } from "@sagong/api/extensions";
 import type { Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import type { Observation } from "@sagong/client/objects";
 import { podReadinessProblem } from "./pod-problem.ts";
-import type { Observation, Verdict } from "./verdict.ts";
+import type { Verdict } from "./verdict.ts";
 
 export interface ReleasePolicy {
   readonly kind: "release";

@@ -1,18 +1,7 @@
 /** The input and the result of `judgeReadiness()`. */
-import type { KubeObject } from "@sagong/api";
 import type { ServiceState } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodProblem } from "./pod-problem.ts";
-import type { ReadinessResource } from "./status-readiness.ts";
-
-export interface Observation {
-  readonly resource: ReadinessResource;
-  readonly object: KubeObject;
-  /** The object's pods that have its current settings. */
-  readonly pods: readonly Pod[];
-  /** Whether a running pod has stayed up long enough to be trusted. */
-  readonly hasSettled: (pod: Pod) => boolean;
-}
 
 export interface Verdict {
   readonly kind: "ready" | "waiting" | "failed";
