@@ -1,12 +1,7 @@
 /** Metrics of requests to the API server, with the names of client-go (k8s.io/component-base). */
 import { isApiError } from "@sagong/api";
-import {
-  type CallObserver,
-  type Clock,
-  measureCalls,
-  type MethodLabels,
-  type MetricsRegistry,
-} from "@sagong/base";
+import type { Clock, MetricsRegistry } from "@sagong/base";
+import { WrappedClient } from "./intercepting-client.ts";
 import type { ObjectClient } from "./object-client.ts";
 
 export interface ClientMetricsOptions {
@@ -17,16 +12,14 @@ export interface ClientMetricsOptions {
 }
 
 /** HTTP methods of the calls. Watches are not measured: they last for as long as the client wants. */
-const METHODS: MethodLabels<ObjectClient> = {
+const METHODS = {
   get: "GET",
   list: "GET",
-  resources: "GET",
   create: "POST",
-  createSubresource: "POST",
   update: "PUT",
   patch: "PATCH",
   delete: "DELETE",
-};
+} as const;
 const REQUESTS = {
   name: "rest_client_requests_total",
   help: "Requests to the API server by method and status code, without watches.",
@@ -42,16 +35,30 @@ export function withClientMetrics(
   { clock, registry, server }: ClientMetricsOptions,
 ): ObjectClient {
   const { host } = new URL(server);
-  const observerOf = (method: string): CallObserver => {
-    const successes = registry.counter(REQUESTS, { code: "200", host, method });
-    const duration = registry.histogram(DURATION, { host, verb: method });
-    return (seconds, error) => {
-      duration.observe(seconds);
-      if (error === undefined) return successes.increment();
+  const meters = new Map(
+    Object.values(METHODS).map((method) => [
+      method,
+      {
+        successes: registry.counter(REQUESTS, { code: "200", host, method }),
+        duration: registry.histogram(DURATION, { host, verb: method }),
+      },
+    ]),
+  );
+  return new WrappedClient(client, async (send, verb) => {
+    const method = METHODS[verb];
+    const meter = meters.get(method);
+    const beganMs = clock.monotonicMs();
+    try {
+      const result = await send();
+      meter?.successes.increment();
+      return result;
+    } catch (error) {
       // client-go's value for requests without an answer.
       const code = isApiError(error) ? String(error.code) : "<error>";
       registry.counter(REQUESTS, { code, host, method }).increment();
-    };
-  };
-  return measureCalls(client, METHODS, { clock, observerOf });
+      throw error;
+    } finally {
+      meter?.duration.observe((clock.monotonicMs() - beganMs) / 1_000);
+    }
+  });
 }

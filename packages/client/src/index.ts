@@ -16,7 +16,9 @@ export type {
 } from "./object-client.ts";
 export {
   type AnyOptions,
+  ClientWrapper,
   type Forward,
   InterceptingClient,
   type ObjectRequest,
+  WrappedClient,
 } from "./intercepting-client.ts";

@@ -1,13 +1,15 @@
 /** The base of clients that check, record or disturb requests on their way to another client. */
-import type { KubeObject, ObjectKey, ObjectList, Resource, Stored } from "@sagong/api";
+import type { KubeObject, ObjectKey, ObjectList, Resource, Stored, WatchEvent } from "@sagong/api";
 import type {
   CreateOptions,
   DeleteOptions,
   ListOptions,
   ObjectClient,
+  OtherResources,
   PatchOptions,
   RequestOptions,
   UpdateOptions,
+  WatchOptions,
   WriteOptions,
 } from "./object-client.ts";
 
@@ -108,4 +110,63 @@ export abstract class InterceptingClient {
     options: O,
     forward: Forward<T, O>,
   ): Promise<T>;
+}
+
+/** Stands in front of one client, and passes on whatever a subclass does not override. */
+export abstract class ClientWrapper extends InterceptingClient implements ObjectClient {
+  protected readonly client: ObjectClient;
+
+  constructor(client: ObjectClient) {
+    super();
+    this.client = client;
+  }
+
+  watch<T extends KubeObject>(
+    resource: Resource<T>,
+    options?: WatchOptions,
+  ): AsyncIterable<WatchEvent<Stored<T>>> {
+    return this.client.watch(resource, options);
+  }
+
+  resources(options?: RequestOptions): Promise<readonly Resource[]> {
+    return this.discover(() => this.client.resources(options));
+  }
+
+  otherResources(options?: RequestOptions): Promise<OtherResources> {
+    return this.discover(() => this.client.otherResources(options));
+  }
+
+  close(): Promise<void> {
+    return this.client.close();
+  }
+
+  /** Handles a request for the served resources. */
+  protected discover<T>(send: () => Promise<T>): Promise<T> {
+    return send();
+  }
+}
+
+/** Sends a request, and may observe or change its result. Discovery has the verb `get`. */
+export type AroundRequest = <T>(send: () => Promise<T>, verb: ObjectRequest["verb"]) => Promise<T>;
+
+/** A client that passes all requests through `around`, except for watches. */
+export class WrappedClient extends ClientWrapper {
+  readonly #around: AroundRequest;
+
+  constructor(client: ObjectClient, around: AroundRequest) {
+    super(client);
+    this.#around = around;
+  }
+
+  protected override intercept<T, O extends AnyOptions>(
+    { verb }: ObjectRequest,
+    options: O,
+    forward: Forward<T, O>,
+  ): Promise<T> {
+    return this.#around(() => forward(this.client, options), verb);
+  }
+
+  protected override discover<T>(send: () => Promise<T>): Promise<T> {
+    return this.#around(send, "get");
+  }
 }

@@ -8,7 +8,7 @@ import { type Clock, seededRandom, silentLogger, VirtualClock } from "@sagong/ba
 import {
   type AnyOptions,
   type Forward,
-  InterceptingClient,
+  ClientWrapper,
   type ObjectClient,
   type ObjectRequest,
   type WatchOptions,
@@ -135,22 +135,16 @@ function countingClock(clock: Clock, counts: Counts): Clock {
   };
 }
 
-class CountingClient extends InterceptingClient implements ObjectClient {
-  readonly #client: ObjectClient;
+class CountingClient extends ClientWrapper {
   readonly #counts: Counts;
 
   constructor(client: ObjectClient, counts: Counts) {
-    super();
-    this.#client = client;
+    super(client);
     this.#counts = counts;
   }
 
-  readonly resources: ObjectClient["resources"] = (options) => this.#client.resources(options);
-  readonly otherResources: ObjectClient["otherResources"] = () => this.#client.otherResources();
-  readonly close: ObjectClient["close"] = () => this.#client.close();
-
-  async *watch<T extends KubeObject>(resource: Resource<T>, options?: WatchOptions) {
-    for await (const event of this.#client.watch(resource, options)) {
+  override async *watch<T extends KubeObject>(resource: Resource<T>, options?: WatchOptions) {
+    for await (const event of this.client.watch(resource, options)) {
       if (event.type !== "BOOKMARK") this.#counts.watchEvents++;
       yield event;
     }
@@ -162,6 +156,6 @@ class CountingClient extends InterceptingClient implements ObjectClient {
     forward: Forward<T, O>,
   ): Promise<T> {
     this.#counts.requests++;
-    return forward(this.#client, options);
+    return forward(this.client, options);
   }
 }

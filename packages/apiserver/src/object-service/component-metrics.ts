@@ -3,25 +3,14 @@
  *
  * Invariant: labels contain only served resources and fixed words, never text from a client.
  */
-import {
-  isApiError,
-  type KubeObject,
-  type Resource,
-  type ResourceCatalogue,
-  type Stored,
-  type User,
-  type WatchEvent,
-} from "@sagong/api";
+import { isApiError, type Resource, type ResourceCatalogue, type User } from "@sagong/api";
 import type { Counter, MetricsRegistry } from "@sagong/base";
 import {
   type AnyOptions,
+  ClientWrapper,
   type Forward,
-  InterceptingClient,
   type ObjectClient,
   type ObjectRequest,
-  type OtherResources,
-  type RequestOptions,
-  type WatchOptions,
 } from "@sagong/client";
 
 const REQUESTS = {
@@ -86,33 +75,12 @@ function clientOf({ name }: User): string {
   return CLIENTS.get(name) ?? (name.startsWith("system:node:") ? "node" : "other");
 }
 
-class CountedClient extends InterceptingClient implements ObjectClient {
-  readonly #client: ObjectClient;
+class CountedClient extends ClientWrapper {
   readonly #count: Count;
 
   constructor(client: ObjectClient, count: Count) {
-    super();
-    this.#client = client;
+    super(client);
     this.#count = count;
-  }
-
-  watch<T extends KubeObject>(
-    resource: Resource<T>,
-    options?: WatchOptions,
-  ): AsyncIterable<WatchEvent<Stored<T>>> {
-    return this.#client.watch(resource, options);
-  }
-
-  resources(options?: RequestOptions): Promise<readonly Resource[]> {
-    return this.#client.resources(options);
-  }
-
-  otherResources(options?: RequestOptions): Promise<OtherResources> {
-    return this.#client.otherResources(options);
-  }
-
-  close(): Promise<void> {
-    return this.#client.close();
   }
 
   protected override async intercept<T, O extends AnyOptions>(
@@ -121,7 +89,7 @@ class CountedClient extends InterceptingClient implements ObjectClient {
     forward: Forward<T, O>,
   ): Promise<T> {
     try {
-      const result = await forward(this.#client, options);
+      const result = await forward(this.client, options);
       this.#count(request, request.verb === "create" ? 201 : 200);
       return result;
     } catch (error) {

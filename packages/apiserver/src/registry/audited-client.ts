@@ -13,12 +13,10 @@ import {
 } from "@sagong/api";
 import {
   type AnyOptions,
+  ClientWrapper,
   type Forward,
-  InterceptingClient,
   type ObjectClient,
   type ObjectRequest,
-  type OtherResources,
-  type RequestOptions,
   type WatchOptions,
 } from "@sagong/client";
 import { type ResourcePath, resourcePath } from "@sagong/client/rest";
@@ -38,36 +36,22 @@ export interface AuditedClientDependencies {
   readonly trail: AuditTrail;
 }
 
-export class AuditedClient extends InterceptingClient implements ObjectClient {
-  readonly #client: ObjectClient;
+export class AuditedClient extends ClientWrapper {
   readonly #dependencies: AuditedClientDependencies;
 
   /** `client` already acts for the user. */
   constructor(client: ObjectClient, dependencies: AuditedClientDependencies) {
-    super();
-    this.#client = client;
+    super(client);
     this.#dependencies = dependencies;
   }
 
-  watch<T extends KubeObject>(
+  override watch<T extends KubeObject>(
     resource: Resource<T>,
     options: WatchOptions = {},
   ): AsyncIterable<WatchEvent<Stored<T>>> {
-    const events = this.#client.watch(resource, options);
+    const events = this.client.watch(resource, options);
     const audit = this.#startAudit({ verb: "watch", resource, namespace: options.namespace });
     return audit ? auditWatch(audit, events) : events;
-  }
-
-  resources(options?: RequestOptions): Promise<readonly Resource[]> {
-    return this.#client.resources(options);
-  }
-
-  otherResources(options?: RequestOptions): Promise<OtherResources> {
-    return this.#client.otherResources(options);
-  }
-
-  close(): Promise<void> {
-    return this.#client.close();
   }
 
   /** Undefined if the policy records nothing. */
@@ -95,9 +79,9 @@ export class AuditedClient extends InterceptingClient implements ObjectClient {
     forward: Forward<T, O>,
   ): Promise<T> {
     const audit = this.#startAudit({ ...request, sent: object ?? patch });
-    if (!audit) return forward(this.#client, options);
+    if (!audit) return forward(this.client, options);
     try {
-      const result = await forward(this.#client, options);
+      const result = await forward(this.client, options);
       if (result !== undefined) audit.recordResponse(result);
       audit.recordResponseEnd(request.verb === "create" ? 201 : 200);
       return result;

@@ -1,6 +1,6 @@
 /**
  * An `ObjectClient` for one user that checks every call with the authorizer. It serves components
- * in the API server's process and clients of the object service.
+ * in the API server's process and clients of the object service. Discovery is open to all of them.
  */
 import type {
   AccessAttributes,
@@ -15,13 +15,11 @@ import { type Authorizer, requireAccess } from "@sagong/api/access";
 import { requiredValueOf } from "@sagong/api/selectors";
 import {
   type AnyOptions,
+  ClientWrapper,
   type Forward,
-  InterceptingClient,
   type ListOptions,
   type ObjectClient,
   type ObjectRequest,
-  type OtherResources,
-  type RequestOptions,
   type WatchOptions,
 } from "@sagong/client";
 
@@ -37,41 +35,26 @@ export interface AuthorizedClientDependencies {
   readonly catalogue: ResourceCatalogue;
 }
 
-export class AuthorizedClient extends InterceptingClient implements ObjectClient {
-  readonly #client: ObjectClient;
+export class AuthorizedClient extends ClientWrapper {
   readonly #dependencies: AuthorizedClientDependencies;
 
   /** `client` already acts for the user. */
   constructor(client: ObjectClient, dependencies: AuthorizedClientDependencies) {
-    super();
-    this.#client = client;
+    super(client);
     this.#dependencies = dependencies;
   }
 
-  watch<T extends KubeObject>(
+  override watch<T extends KubeObject>(
     resource: Resource<T>,
     options: WatchOptions = {},
   ): AsyncIterable<WatchEvent<Stored<T>>> {
     try {
       const admitted = this.#authorize("watch", resource, selectionAttributes(options));
-      const events = this.#client.watch(resource, options);
+      const events = this.client.watch(resource, options);
       return admitted ? yieldAfter(admitted, events) : events;
     } catch (error) {
       return failingStream(error);
     }
-  }
-
-  /** Every authenticated user may see the available resources. */
-  resources(options?: RequestOptions): Promise<readonly Resource[]> {
-    return this.#client.resources(options);
-  }
-
-  otherResources(options?: RequestOptions): Promise<OtherResources> {
-    return this.#client.otherResources(options);
-  }
-
-  close(): Promise<void> {
-    return this.#client.close();
   }
 
   protected override async intercept<T, O extends AnyOptions>(
@@ -84,7 +67,7 @@ export class AuthorizedClient extends InterceptingClient implements ObjectClient
     // The condition is written to the object's status before the deletion.
     if (verb === "delete" && options.condition)
       await this.#authorize("patch", resource, { namespace, name, subresource: "status" });
-    return forward(this.#client, options);
+    return forward(this.client, options);
   }
 
   #authorize(verb: string, asked: Resource, about: AccessTarget): void | Promise<void> {

@@ -16,12 +16,10 @@ import {
 import { type Clock, delay } from "@sagong/base";
 import {
   type AnyOptions,
+  ClientWrapper,
   type Forward,
-  InterceptingClient,
   type ObjectClient,
   type ObjectRequest,
-  type OtherResources,
-  type RequestOptions,
   type WatchOptions,
 } from "@sagong/client";
 import type { Faults } from "./faults.ts";
@@ -50,15 +48,15 @@ const ANSWER_MS = 300;
 /** Maximum delay for watch events. The operator sees stale state during this time. */
 const STALE_MS = 4_000;
 
-export class FaultyClient extends InterceptingClient implements ObjectClient {
+export class FaultyClient extends ClientWrapper {
   readonly #options: FaultyClientOptions;
 
   constructor(options: FaultyClientOptions) {
-    super();
+    super(options.client);
     this.#options = options;
   }
 
-  async *watch<T extends KubeObject>(
+  override async *watch<T extends KubeObject>(
     resource: Resource<T>,
     options?: WatchOptions,
   ): AsyncGenerator<WatchEvent<Stored<T>>> {
@@ -73,15 +71,7 @@ export class FaultyClient extends InterceptingClient implements ObjectClient {
     if (crashed.aborted) await neverSettles();
   }
 
-  resources(options?: RequestOptions): Promise<readonly Resource[]> {
-    return this.#options.client.resources(options);
-  }
-
-  otherResources(options?: RequestOptions): Promise<OtherResources> {
-    return this.#options.client.otherResources(options);
-  }
-
-  close(): Promise<void> {
+  override close(): Promise<void> {
     return Promise.resolve();
   }
 

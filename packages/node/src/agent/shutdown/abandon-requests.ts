@@ -1,4 +1,4 @@
-import type { ObjectClient } from "@sagong/client";
+import { type ObjectClient, WrappedClient } from "@sagong/client";
 
 /**
  * Wraps a client, so that all its open and later requests reject once `signal` is aborted. The
@@ -17,17 +17,5 @@ export function abandonRequestsOn(signal: AbortSignal, client: ObjectClient): Ob
         .finally(() => waiters.delete(reject));
       waiters.add(reject);
     });
-  return {
-    get: (...args) => send(() => client.get(...args)),
-    list: (...args) => send(() => client.list(...args)),
-    create: (...args) => send(() => client.create(...args)),
-    update: (...args) => send(() => client.update(...args)),
-    patch: (...args) => send(() => client.patch(...args)),
-    delete: (...args) => send(() => client.delete(...args)),
-    createSubresource: (...args) => send(() => client.createSubresource(...args)),
-    resources: (...args) => send(() => client.resources(...args)),
-    otherResources: (...args) => send(() => client.otherResources(...args)),
-    watch: (...args) => client.watch(...args),
-    close: () => client.close(),
-  };
+  return new WrappedClient(client, send);
 }
