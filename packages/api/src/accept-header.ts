@@ -1,4 +1,5 @@
 /** The Accept header of a request. Pure. */
+import { BoundedMap } from "@sagong/base";
 
 export interface AcceptedType {
   /** A media type, possibly with wildcards. */
@@ -7,9 +8,9 @@ export interface AcceptedType {
   readonly quality: number;
 }
 
-/** Parsed headers. Clients use only a few different ones and send them with every request. */
-const KNOWN = new Map<string, readonly AcceptedType[]>();
 const MAX_KNOWN = 64;
+/** Parsed headers. Clients use only a few different ones and send them with every request. */
+const KNOWN = new BoundedMap<string, readonly AcceptedType[]>(MAX_KNOWN);
 const MAX_KNOWN_CHARACTERS = 512;
 
 /**
@@ -17,13 +18,8 @@ const MAX_KNOWN_CHARACTERS = 512;
  * keep the client's order.
  */
 export function parseAcceptHeader(accept: string): readonly AcceptedType[] {
-  const known = KNOWN.get(accept);
-  if (known) return known;
-  const types = parseAcceptedTypes(accept);
-  if (accept.length > MAX_KNOWN_CHARACTERS) return types;
-  if (KNOWN.size >= MAX_KNOWN) KNOWN.clear();
-  KNOWN.set(accept, types);
-  return types;
+  if (accept.length > MAX_KNOWN_CHARACTERS) return parseAcceptedTypes(accept);
+  return KNOWN.getOrInsertComputed(accept, parseAcceptedTypes);
 }
 
 function parseAcceptedTypes(accept: string): readonly AcceptedType[] {

@@ -4,7 +4,6 @@
  * so an API server refuses to store them. Pure.
  */
 import { encodeUtf8, isRecord } from "@sagong/base";
-import { encodeBase64 } from "./codec/base64.ts";
 import { equalTrees, type Tree } from "./codec/json-tree.ts";
 
 /** Placeholder of a value, as in `kubectl diff`. */
@@ -61,7 +60,7 @@ function withPlaceholders(secret: Tree, other: unknown, mark: string): Tree {
 /** The values as a server would store them. */
 function valuesOf(secret: unknown): Tree {
   const encoded = mapValues(recordField(secret, "stringData"), (text) =>
-    typeof text === "string" ? encodeBase64(encodeUtf8(text)) : text,
+    typeof text === "string" ? encodeUtf8(text).toBase64() : text,
   );
   return { ...recordField(secret, "data"), ...encoded };
 }

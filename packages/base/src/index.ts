@@ -28,6 +28,7 @@ export { type Random, randomBelow, randomFraction, randomId, seededRandom } from
 export { browserPortOf } from "./browser-port.ts";
 // Bytes
 export { hashText } from "./hash-text.ts";
+export { BoundedMap } from "./bounded-map.ts";
 export {
   compareBytes,
   totalByteLength,

@@ -2,7 +2,7 @@
  * Cache for the decisions of a remote authorizer. Positive decisions are kept longer, because more
  * depends on them.
  */
-import type { Clock } from "@sagong/base";
+import { BoundedMap, type Clock } from "@sagong/base";
 import type { Decision } from "./authorizer.ts";
 
 export interface DecisionCacheTimes {
@@ -16,8 +16,9 @@ const KEPT_MAX = 8_192;
 export class DecisionCache {
   readonly #times: DecisionCacheTimes;
   readonly #clock: Clock;
-  /** Ordered from the oldest to the newest. */
-  readonly #kept = new Map<string, { readonly decision: Decision; readonly endMs: number }>();
+  readonly #kept = new BoundedMap<string, { readonly decision: Decision; readonly endMs: number }>(
+    KEPT_MAX,
+  );
 
   constructor(times: DecisionCacheTimes, { clock }: { readonly clock: Clock }) {
     this.#times = times;
@@ -33,8 +34,6 @@ export class DecisionCache {
     const { allowedMs, refusedMs } = this.#times;
     const lifeMs = decision.verdict === "allow" ? allowedMs : refusedMs;
     this.#kept.delete(question);
-    const [oldest] = this.#kept.keys();
-    if (this.#kept.size >= KEPT_MAX && oldest !== undefined) this.#kept.delete(oldest);
     if (lifeMs > 0)
       this.#kept.set(question, { decision, endMs: this.#clock.monotonicMs() + lifeMs });
     return decision;

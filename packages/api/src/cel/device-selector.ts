@@ -1,4 +1,5 @@
 /** Conditions on devices (`device.attributes["gpu.example.com"].model == "a100"`) in claims and device classes. */
+import { BoundedMap } from "@sagong/base";
 import type { Device, DeviceAttribute } from "../gen/resource-v1.ts";
 import { DeclaredObject, createTypeProvider } from "./declared-types.ts";
 import {
@@ -65,11 +66,13 @@ class Domains extends MapValue {
 }
 
 let rules: CompileOptions | undefined;
-const compiled = new Map<string, CompiledExpression>();
+const compiled = new BoundedMap<string, CompiledExpression>(MAX_KEPT);
 
 export function compileDeviceSelector(text: string): CompiledExpression {
-  const known = compiled.get(text);
-  if (known) return known;
+  return compiled.getOrInsertComputed(text, compileAnew);
+}
+
+function compileAnew(text: string): CompiledExpression {
   rules ??= {
     environment: createDeviceEnvironment(),
     maxCost: MAX_COST,
@@ -78,11 +81,7 @@ export function compileDeviceSelector(text: string): CompiledExpression {
     wrongType: (type) => `must evaluate to bool or the unknown type, not ${type}`,
   };
   // An attribute has the type `any`, and may be a bool.
-  const fresh = compileExpression(text, ["bool", "any"], rules);
-  const oldest = compiled.keys().next().value;
-  if (compiled.size >= MAX_KEPT && oldest !== undefined) compiled.delete(oldest);
-  compiled.set(text, fresh);
-  return fresh;
+  return compileExpression(text, ["bool", "any"], rules);
 }
 
 /** The value of `device` in expressions. */

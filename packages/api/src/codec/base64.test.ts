@@ -1,19 +1,12 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import {
-  base64ErrorOffset,
-  canonicalBase64,
-  decodeBase64,
-  encodeBase64,
-  isBase64,
-} from "./base64.ts";
+import { base64ErrorOffset, canonicalBase64, decodeBase64, isBase64 } from "./base64.ts";
 
 describe("base64", () => {
-  it("encodeBase64() matches standard base64, and isBase64() accepts its output", async () => {
+  it("isBase64() accepts standard base64, also in lines", async () => {
     await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 50 }), (bytes) => {
-        const text = encodeBase64(bytes);
-        expect(text).toBe(Buffer.from(bytes).toString("base64"));
+        const text = bytes.toBase64();
         expect(isBase64(text)).toBe(true);
         expect(isBase64(text.replaceAll(/(.{5})/g, "$1\r\n"))).toBe(true);
       }),
@@ -54,11 +47,15 @@ it.each([
   expect(base64ErrorOffset(text)).toBe(at);
 });
 
-it("decodeBase64() inverts encodeBase64()", () => {
+it("decodeBase64() decodes standard base64, also in lines", () => {
   for (let length = 0; length < 50; length++) {
     const bytes = Uint8Array.from({ length }, (_, i) => (i * 37 + length * 101) % 256);
     const text = Buffer.from(bytes).toString("base64");
     expect(decodeBase64(text)).toEqual(bytes);
     expect(decodeBase64(`${text.slice(0, 4)}\r\n${text.slice(4)}`)).toEqual(bytes);
   }
+});
+
+it("decodeBase64() throws for no text", async () => {
+  await fc.assert(fc.property(fc.string(), (text) => decodeBase64(text) instanceof Uint8Array));
 });

@@ -1,17 +1,5 @@
-/** Base64 (RFC 4648 §4) without Node's Buffer. */
+/** Base64 (RFC 4648 §4), with the rules and error positions of Go's decoder. */
 const ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
-export function encodeBase64(bytes: Uint8Array): string {
-  let text = "";
-  for (let i = 0; i < bytes.length; i += 3) {
-    const [a = 0, b, c] = [bytes[i], bytes[i + 1], bytes[i + 2]];
-    const bits = (a << 16) | ((b ?? 0) << 8) | (c ?? 0);
-    text += ALPHABET.charAt(bits >> 18) + ALPHABET.charAt((bits >> 12) & 63);
-    text += b === undefined ? "=" : ALPHABET.charAt((bits >> 6) & 63);
-    text += c === undefined ? "=" : ALPHABET.charAt(bits & 63);
-  }
-  return text;
-}
 
 /** Whether the text is valid base64 for Go's decoder: line breaks anywhere, padding only at the end. */
 export function isBase64(text: string): boolean {
@@ -61,7 +49,7 @@ const CANONICAL_END = /(?:^|[^=]|[AQgw]==|[AEIMQUYcgkosw048]=)$/;
 /** Re-encodes the text as Go does: on one line, with unused bits cleared. */
 export function canonicalBase64(text: string): string {
   const isCanonical = !/[\r\n]/.test(text) && CANONICAL_END.test(text);
-  return isCanonical ? text : encodeBase64(decodeBase64(text));
+  return isCanonical ? text : decodeBase64(text).toBase64();
 }
 
 /** Number of bytes that a valid base64 text encodes. */
@@ -69,17 +57,8 @@ export function base64ByteLength(text: string): number {
   return Math.floor((text.replaceAll(/[\r\n=]/g, "").length * 3) / 4);
 }
 
-/** Decodes a text that `isBase64()` accepts. */
+/** Never throws: it skips what `isBase64()` refuses, such as the placeholder of a hidden value. */
 export function decodeBase64(text: string): Uint8Array {
-  const bare = text.replaceAll(/[\r\n=]/g, "");
-  const bytes = new Uint8Array(base64ByteLength(bare));
-  let bits = 0;
-  let length = 0;
-  for (let i = 0; i < bare.length; i++) {
-    bits = ((bits << 6) | ALPHABET.indexOf(bare.charAt(i))) & 0xffffff;
-    // In each group of four characters, the last three each complete a byte.
-    const spare = (6 * (i + 1)) % 8;
-    if (spare < 6) bytes[length++] = (bits >> spare) & 0xff;
-  }
-  return bytes;
+  const bare = text.replaceAll(/[^A-Za-z0-9+/]/g, "");
+  return Uint8Array.fromBase64(bare.length % 4 === 1 ? bare.slice(0, -1) : bare);
 }

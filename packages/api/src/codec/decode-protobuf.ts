@@ -9,7 +9,6 @@ import { badRequest } from "../api-status.ts";
 import { MAX_BODY_VALUES, tooManyError } from "../limits.ts";
 import { timeText } from "../meta/time-text.ts";
 import { isListType, type Schema, type TypeRef } from "../schema/schema.ts";
-import { encodeBase64 } from "./base64.ts";
 import { checkJsonBytes } from "./check-size.ts";
 import {
   ALTERNATIVES,
@@ -237,7 +236,7 @@ class Decoder {
       case "string":
         return reader.string();
       case "string:byte":
-        return encodeBase64(reader.bytes());
+        return reader.bytes().toBase64();
       case "boolean":
         return reader.bool();
       case "integer:int32":

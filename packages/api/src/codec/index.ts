@@ -1,5 +1,5 @@
 /** Objects as JSON, YAML and protobuf. */
-export { decodeBase64, encodeBase64, isBase64 } from "./base64.ts";
+export { decodeBase64, isBase64 } from "./base64.ts";
 export { type CheckedTree, checkFields, type FieldCheck, FieldTypeError } from "./check-fields.ts";
 export {
   checkJsonBytes,

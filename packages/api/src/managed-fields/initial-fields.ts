@@ -2,7 +2,7 @@
  * Computes the fields of a new object, which all belong to its creator. Pods from the same template
  * have the same fields, so their field set is reused. The check for reuse allocates no memory.
  */
-import { isRecord } from "@sagong/base";
+import { BoundedMap, isRecord } from "@sagong/base";
 import { writeJson } from "../codec/json.ts";
 import { fieldOf, type Tree } from "../codec/json-tree.ts";
 import { runWithoutPauses, type Steps } from "../steps.ts";
@@ -32,7 +32,7 @@ export class InitialFields {
   readonly #shape: StructShape;
   /** Sorted by last use, the latest first. */
   #remembered: readonly CachedFields[] = [];
-  readonly #byLabels = new Map<string, CachedFields>();
+  readonly #byLabels = new BoundedMap<string, CachedFields>(MAX_BY_LABELS);
 
   constructor(shape: StructShape) {
     this.#shape = shape;
@@ -61,7 +61,6 @@ export class InitialFields {
 
   #rememberByLabels(labels: string, fields: CachedFields): void {
     if (writeJson(fields.object).length > MAX_LABELLED_CHARACTERS) return;
-    if (this.#byLabels.size >= MAX_BY_LABELS) this.#byLabels.clear();
     this.#byLabels.set(labels, fields);
   }
 }

@@ -110,10 +110,10 @@ const FORMATS = new Map<string, Intl.DateTimeFormat>();
 /** The zone's offset from UTC, as a function of the time. */
 function offsetOf(zone: string): (atMs: number) => number {
   if (zone === "UTC") return () => 0;
-  const format =
-    FORMATS.get(zone) ??
-    new Intl.DateTimeFormat("en", { timeZone: zone, timeZoneName: "longOffset" });
-  FORMATS.set(zone, format);
+  const format = FORMATS.getOrInsertComputed(
+    zone,
+    () => new Intl.DateTimeFormat("en", { timeZone: zone, timeZoneName: "longOffset" }),
+  );
   return (atMs) => {
     const [, sign, hours = "0", minutes = "0"] = OFFSET.exec(format.format(atMs)) ?? [];
     return (sign === "-" ? -1 : 1) * (Number(hours) * HOUR_MS + Number(minutes) * MINUTE_MS);

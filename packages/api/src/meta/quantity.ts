@@ -2,6 +2,7 @@
  * Parses Kubernetes' quantities (`500m`, `2Gi`, `1e3`) exactly, as a whole number of nano-units.
  * Only for comparison, addition and validation; objects keep their original text.
  */
+import { BoundedMap } from "@sagong/base";
 import { MAX_QUANTITY_CHARACTERS } from "../limits.ts";
 
 const SUFFIXES: Readonly<Record<string, bigint>> = {
@@ -27,9 +28,9 @@ const FORM = /^([+-]?)(\d+)?(?:\.(\d*))?(?:([numkMGTPE]|[KMGTPE]i)|[eE]([+-]?\d{
 export const QUANTITY_ERROR =
   "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
 
-/** Recent results. A write parses each quantity several times, and most pods use the same few. */
-const parsed = new Map<string, bigint>();
 const PARSED_MAX = 1_000;
+/** Recent results. A write parses each quantity several times, and most pods use the same few. */
+const parsed = new BoundedMap<string, bigint>(PARSED_MAX);
 /** In V8, a longer text may be a slice that keeps a whole request body alive. */
 const PARSED_CHARACTERS_MAX = 12;
 
@@ -38,7 +39,6 @@ export function parseQuantity(text: string): bigint | undefined {
   const known = parsed.get(text);
   if (known !== undefined) return known;
   const amount = computeAmount(text);
-  if (parsed.size >= PARSED_MAX) parsed.clear();
   if (amount !== undefined && text.length <= PARSED_CHARACTERS_MAX) parsed.set(text, amount);
   return amount;
 }

@@ -51,9 +51,7 @@ export function parseQuery(query: string): Map<string, string[]> {
   for (const pair of query.replaceAll("+", " ").split("&")) {
     if (pair === "" || pair.includes(";") || BAD_ESCAPE.test(pair)) continue;
     const [name = "", value = ""] = pair.split(/=(.*)/s).map(unescapedText);
-    const values = found.get(name) ?? [];
-    values.push(value);
-    found.set(name, values);
+    found.getOrInsert(name, []).push(value);
   }
   return found;
 }

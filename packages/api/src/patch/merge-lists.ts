@@ -50,8 +50,7 @@ export function* mergeListsByKey(
   const named = new Set<unknown>();
   for (const item of items) {
     const key = keyOf(item);
-    const at = known.get(key) ?? merged.length;
-    known.set(key, at);
+    const at = known.getOrInsert(key, merged.length);
     const other = merged[at]?.[1];
     if (named.has(key)) onRepeated(other);
     named.add(key);

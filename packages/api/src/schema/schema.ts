@@ -100,9 +100,7 @@ export class Schema {
     this.#towards.clear();
     for (const [name, { gvk }] of types) {
       for (const [group, version, kind] of gvk ?? []) {
-        const known = this.#byKind.get(kind) ?? [];
-        known.push({ group, version, name });
-        this.#byKind.set(kind, known);
+        this.#byKind.getOrInsert(kind, []).push({ group, version, name });
       }
     }
   }
@@ -118,8 +116,7 @@ export class Schema {
   fieldsLeadingTo(typeName: string, wanted?: ReadonlySet<string>): FieldTypes {
     const before = this.#towards.get(wanted)?.get(typeName);
     if (before) return before;
-    const known = this.#towards.get(wanted) ?? new Map<string, FieldTypes>();
-    this.#towards.set(wanted, known);
+    const known = this.#towards.getOrInsertComputed(wanted, () => new Map());
     const leading = Object.entries(this.typeOf(typeName)?.fields ?? {})
       .filter(([, { type }]) => this.#reaches(type, { wanted, seen: new Set() }))
       .map(([name, { type }]) => [name, type] as const);

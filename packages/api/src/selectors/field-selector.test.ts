@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { BUILT_IN_KINDS } from "../kinds/built-in-kinds.ts";
 import { type KindDefinition, isReview } from "../kinds/kind-definition.ts";
 import type { KubeObject } from "../resource.ts";
-import { parseFieldSelector } from "./field-selector.ts";
+import { parseFieldSelectorWith } from "./field-selector.ts";
 
 function kindOf(resource: string): KindDefinition {
   const kind = BUILT_IN_KINDS.find((one) => one.resource === resource);
@@ -15,7 +15,10 @@ const object = (fields: object): KubeObject => ({
   ...fields,
 });
 
-describe("parseFieldSelector()", () => {
+const parse = (resource: string, selector: string) =>
+  parseFieldSelectorWith(kindOf(resource), selector, (one: KubeObject, field) => field.read(one));
+
+describe("parseFieldSelectorWith()", () => {
   it.each([
     ["services", "spec.type=ClusterIP", { spec: { type: "ClusterIP" } }, true],
     ["services", "spec.clusterIP!=None", { spec: { clusterIP: "None" } }, false],
@@ -29,7 +32,7 @@ describe("parseFieldSelector()", () => {
     ["secrets", String.raw`type=a\,b\=c\\d,`, { type: String.raw`a,b=c\d` }, true],
     ["secrets", "", {}, true],
   ])("parses a selector for %s: %j", (resource, selector, fields, expected) => {
-    expect(parseFieldSelector(kindOf(resource), selector)(object(fields))).toBe(expected);
+    expect(parse(resource, selector)(object(fields))).toBe(expected);
   });
 
   it.each([
@@ -45,7 +48,7 @@ describe("parseFieldSelector()", () => {
     ["pods", String.raw`a=\b`, String.raw`invalid field selector: invalid escape sequence: \b`],
     ["pods", "a=\\", "invalid field selector: invalid escape sequence: \\"],
   ])("rejects a selector for %s with Kubernetes' message: %j", (resource, selector, message) => {
-    expect(() => parseFieldSelector(kindOf(resource), selector)).toThrow(
+    expect(() => parse(resource, selector)).toThrow(
       expect.objectContaining({ code: 400, message }),
     );
   });

@@ -7,8 +7,6 @@
 import { badRequest, isApiError } from "../api-status.ts";
 import type { KubeObject } from "../resource.ts";
 
-export type FieldMatcher = (object: KubeObject) => boolean;
-
 export interface SelectableField<S extends KubeObject> {
   readonly name: string;
   /** The value that selectors compare. Empty if the field is missing. */
@@ -31,14 +29,9 @@ export const NAMESPACE_FIELD: SelectableField<KubeObject> = {
 };
 
 /**
- * Parses a selector. The returned matcher takes objects in their stored form. Throws `ApiError`
- * BadRequest if the text is malformed or the kind does not support a field.
+ * Parses a selector. `read` returns the value of an object's field. Throws `ApiError` BadRequest if
+ * the text is malformed or the kind does not support a field.
  */
-export function parseFieldSelector(kind: SelectableKind, text: string): FieldMatcher {
-  return parseFieldSelectorWith(kind, text, (object: KubeObject, field) => field.read(object));
-}
-
-/** Like `parseFieldSelector`, for objects in another form. `read` returns a field's value. */
 export function parseFieldSelectorWith<T>(
   kind: SelectableKind,
   text: string,

@@ -3,7 +3,6 @@ export {
   fieldTerms,
   NAME_FIELD,
   NAMESPACE_FIELD,
-  parseFieldSelector,
   parseFieldSelectorWith,
   requiredValueOf,
   type SelectableField,

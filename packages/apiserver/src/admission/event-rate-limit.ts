@@ -1,6 +1,7 @@
 /** EventRateLimit: limits the rate of events. Changes nothing. */
 import { ApiError } from "@sagong/api";
 import type { Event } from "@sagong/api/gen/core-v1";
+import { BoundedMap } from "@sagong/base";
 import type { AdmissionPlugin, AdmissionRequest } from "./admission.ts";
 import { AdmissionSettingsError } from "./settings-error.ts";
 
@@ -32,23 +33,20 @@ const CACHE_SIZE = 4_096;
  */
 class Limiter {
   readonly #limit: Limit;
-  readonly #buckets = new Map<string, { tokens: number; atMs: number }>();
+  readonly #buckets: BoundedMap<string, { tokens: number; atMs: number }>;
 
   constructor(limit: Limit) {
     this.#limit = limit;
+    this.#buckets = new BoundedMap(limit.cacheSize ?? CACHE_SIZE);
   }
 
   /** Counts one event. Returns the error if the limit is reached, else undefined. */
   tryAccept(request: AdmissionRequest, nowMs: number): string | undefined {
-    const { type, qps, burst, cacheSize = CACHE_SIZE } = this.#limit;
+    const { type, qps, burst } = this.#limit;
     const key = KEYS[type](request);
     const known = this.#buckets.get(key) ?? { tokens: burst, atMs: nowMs };
     const tokens = Math.min(burst, known.tokens + ((nowMs - known.atMs) / 1_000) * qps);
-    // Moves the key to the end of the map. When the map is full, its first key is dropped.
-    this.#buckets.delete(key);
     this.#buckets.set(key, { tokens: tokens < 1 ? tokens : tokens - 1, atMs: nowMs });
-    const [oldest] = this.#buckets.keys();
-    if (this.#buckets.size > cacheSize && oldest !== undefined) this.#buckets.delete(oldest);
     return tokens < 1 ? `limit reached on type ${type} for key ${key}` : undefined;
   }
 }

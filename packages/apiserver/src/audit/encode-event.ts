@@ -7,6 +7,7 @@
 import type { User } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
+import { BoundedMap } from "@sagong/base";
 import type { AuditedObject, AuditEvent } from "./audit-event.ts";
 
 /** Characters that need no escaping in JSON. */
@@ -19,9 +20,9 @@ type Sender = Pick<
 
 /** Cache of the last encoded client fields, by user. Many requests share one user object. */
 const senderTexts = new WeakMap<User, { readonly sender: Sender; readonly text: string }>();
-/** Cache of encoded annotations. All requests that one rule allows have the same reason. */
-const noteTexts = new Map<string, string>();
 const MAX_NOTE_TEXTS = 1_000;
+/** Cache of encoded annotations. All requests that one rule allows have the same reason. */
+const noteTexts = new BoundedMap<string, string>(MAX_NOTE_TEXTS);
 
 export function encodeEvent(event: AuditEvent): string {
   const { level, auditID, stage, requestURI, verb, objectRef, responseStatus } = event;
@@ -113,13 +114,7 @@ function annotationsText(notes: Readonly<Record<string, string>>): string {
 }
 
 function cachedAnnotationText(note: string): string {
-  let known = noteTexts.get(note);
-  if (known === undefined) {
-    known = JSON.stringify(note);
-    if (noteTexts.size >= MAX_NOTE_TEXTS) noteTexts.clear();
-    noteTexts.set(note, known);
-  }
-  return known;
+  return noteTexts.getOrInsertComputed(note, JSON.stringify);
 }
 
 function stringField(name: string, value: string | undefined): string {

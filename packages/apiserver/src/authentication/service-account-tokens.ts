@@ -23,7 +23,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { TokenUser } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
 import { FieldErrors } from "@sagong/api/validation";
-import type { Clock, Logger } from "@sagong/base";
+import { BoundedMap, type Clock, type Logger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import {
   type NamedUid,
@@ -90,7 +90,7 @@ export class ServiceAccountTokens implements TokenAuthenticator {
   readonly keys: ServiceAccountKeys;
   readonly #dependencies: TokenDependencies;
   readonly #settings: ServiceAccountSettings;
-  readonly #verified = new Map<string, SecretTokenClaims | TokenClaims>();
+  readonly #verified = new BoundedMap<string, SecretTokenClaims | TokenClaims>(VERIFIED_MAX);
 
   constructor(dependencies: TokenDependencies) {
     const { openKey, settings = {} } = dependencies;
@@ -227,8 +227,6 @@ export class ServiceAccountTokens implements TokenAuthenticator {
     if (known) return known;
     const claims = readToken(token, this.keys.verifying);
     if (!claims) return undefined;
-    const [oldest] = this.#verified.keys();
-    if (this.#verified.size >= VERIFIED_MAX && oldest !== undefined) this.#verified.delete(oldest);
     this.#verified.set(token, claims);
     return claims;
   }

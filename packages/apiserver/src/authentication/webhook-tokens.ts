@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import type { TokenReview } from "@sagong/api/gen/authentication-v1";
 import type { TokenUser } from "@sagong/api/kinds";
-import { type Clock, errorText } from "@sagong/base";
+import { BoundedMap, type Clock, errorText } from "@sagong/base";
 import type { Kubeconfig } from "@sagong/client/rest";
 import { sendReview } from "../webhook/send-review.ts";
 import { AuthenticationError, type TokenAuthenticator } from "./authenticator.ts";
@@ -28,8 +28,8 @@ const KEPT_MAX = 4_096;
 export class WebhookTokenAuthenticator implements TokenAuthenticator {
   readonly #options: WebhookTokensOptions;
   readonly #clock: Clock;
-  /** Cached answers by the hash of token and audiences, oldest first. */
-  readonly #cache = new Map<string, CachedReview>();
+  /** Cached answers by the hash of token and audiences. */
+  readonly #cache = new BoundedMap<string, CachedReview>(KEPT_MAX);
 
   constructor(options: WebhookTokensOptions, { clock }: { readonly clock: Clock }) {
     this.#options = options;
@@ -44,9 +44,6 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
     const nowMs = this.#clock.monotonicMs();
     const known = this.#cache.get(key);
     if (known && known.endMs > nowMs) return known.answer;
-    this.#cache.delete(key);
-    const [oldest] = this.#cache.keys();
-    if (this.#cache.size >= KEPT_MAX && oldest !== undefined) this.#cache.delete(oldest);
     const answer = this.#authenticateUncached(token, audiences);
     this.#cache.set(key, { answer, endMs: nowMs + this.#options.cacheTtlMs });
     // Errors are not cached, so the next request tries again.

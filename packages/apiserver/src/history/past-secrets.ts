@@ -29,10 +29,9 @@ export function createPastMask(
     const object = mapValues(stored.object, (field, value) => {
       if (current.get(field) === value) return value;
       const id = `${field} ${value}`;
-      const text =
-        placeholders.get(id) ?? encode(field, `*** (hidden value of revision ${stored.version})`);
-      placeholders.set(id, text);
-      return text;
+      return placeholders.getOrInsertComputed(id, () =>
+        encode(field, `*** (hidden value of revision ${stored.version})`),
+      );
     });
     return { ...stored, object };
   };

@@ -1,7 +1,7 @@
 /** `sagong cp`: copies files and folders into and out of containers. Like kubectl, it runs `tar` on both sides. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, renameSync, rmSync, statSync, symlinkSync } from "node:fs";
+import { existsSync, mkdtempDisposableSync, renameSync, statSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, posix, resolve } from "node:path";
 import { PassThrough } from "node:stream";
@@ -80,27 +80,23 @@ async function copyIn(session: Session, source: LogSource, { from, to }: CopyPat
   const isInto = to.endsWith("/") || (await isFolder(session, source, to));
   const target = isInto ? posix.join(to, basename(resolve(from))) : to;
   // A temporary link with the target's name, so that the archive contains the files under that name.
-  const folder = mkdtempSync(join(tmpdir(), "sagong-cp-"));
-  try {
-    const name = posix.basename(target);
-    symlinkSync(resolve(from), join(folder, name));
-    const isTree = statSync(from).isDirectory();
-    const words = isTree ? [`./${name}/.`] : ["--dereference", `./${name}`];
-    const tar = spawn("tar", ["-C", folder, "-cf", "-", ...words], {
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    tar.stderr.setEncoding("utf8").on("data", session.io.err);
-    const ended = once(tar, "exit");
-    // Without this pipe, Node.js drops unread output when the process ends.
-    const archive = tar.stdout.pipe(new PassThrough());
-    await runInContainer(session, source, {
-      command: ["tar", "-xmf", "-", "-C", posix.dirname(target)],
-      stdin: archive,
-    });
-    checkTarExit(await ended);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), "sagong-cp-"));
+  const name = posix.basename(target);
+  symlinkSync(resolve(from), join(folder.path, name));
+  const isTree = statSync(from).isDirectory();
+  const words = isTree ? [`./${name}/.`] : ["--dereference", `./${name}`];
+  const tar = spawn("tar", ["-C", folder.path, "-cf", "-", ...words], {
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+  tar.stderr.setEncoding("utf8").on("data", session.io.err);
+  const ended = once(tar, "exit");
+  // Without this pipe, Node.js drops unread output when the process ends.
+  const archive = tar.stdout.pipe(new PassThrough());
+  await runInContainer(session, source, {
+    command: ["tar", "-xmf", "-", "-C", posix.dirname(target)],
+    stdin: archive,
+  });
+  checkTarExit(await ended);
 }
 
 async function copyOut(
@@ -115,24 +111,20 @@ async function copyOut(
   const words = (await isFolder(session, source, from)) ? [`${name}/.`] : ["-h", name];
   // Create the folder next to the target, so that a rename can move the result into place. Paths in
   // the archive cannot reach other places.
-  const folder = mkdtempSync(join(dirname(target), ".sagong-cp-"));
-  try {
-    const tar = spawn("tar", ["-C", folder, "-xf", "-"], { stdio: ["pipe", "ignore", "pipe"] });
-    tar.stderr.setEncoding("utf8").on("data", session.io.err);
-    tar.stdin.on("error", () => {}); // The exit code reports the error.
-    const ended = once(tar, "exit");
-    await runInContainer(session, source, {
-      command: ["tar", "-C", posix.dirname(from), "-cf", "-", ...words],
-      stdout: (bytes) => void tar.stdin.write(bytes),
-    }).finally(() => tar.stdin.end());
-    checkTarExit(await ended);
-    if (existsSync(target) && statSync(target).isDirectory()) {
-      throw new CommandError(`${target} is there already, and is a folder`);
-    }
-    renameSync(join(folder, name), target);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+  using folder = mkdtempDisposableSync(join(dirname(target), ".sagong-cp-"));
+  const tar = spawn("tar", ["-C", folder.path, "-xf", "-"], { stdio: ["pipe", "ignore", "pipe"] });
+  tar.stderr.setEncoding("utf8").on("data", session.io.err);
+  tar.stdin.on("error", () => {}); // The exit code reports the error.
+  const ended = once(tar, "exit");
+  await runInContainer(session, source, {
+    command: ["tar", "-C", posix.dirname(from), "-cf", "-", ...words],
+    stdout: (bytes) => void tar.stdin.write(bytes),
+  }).finally(() => tar.stdin.end());
+  checkTarExit(await ended);
+  if (existsSync(target) && statSync(target).isDirectory()) {
+    throw new CommandError(`${target} is there already, and is a folder`);
   }
+  renameSync(join(folder.path, name), target);
 }
 
 interface ContainerCommand {

@@ -10,7 +10,7 @@ import type { User } from "@sagong/api";
 import { DecisionCache, isAdmin, userOfCertificate } from "@sagong/api/access";
 import type { SubjectAccessReviewSpec } from "@sagong/api/gen/authorization-v1";
 import { SUBJECT_ACCESS_REVIEW, TOKEN_REVIEW } from "@sagong/api/kinds";
-import type { Clock } from "@sagong/base";
+import { BoundedMap, type Clock } from "@sagong/base";
 import { peerIdentityOf } from "@sagong/rpc";
 import type { ObjectClient } from "../object-client.ts";
 
@@ -39,7 +39,10 @@ export class DelegatedAccess {
   readonly #clock: Clock;
   readonly #decisions: DecisionCache;
   /** Users by the hash of their token, oldest first. */
-  readonly #users = new Map<string, { readonly user: User | undefined; readonly endMs: number }>();
+  readonly #users = new BoundedMap<
+    string,
+    { readonly user: User | undefined; readonly endMs: number }
+  >(TOKENS_MAX);
 
   constructor({ client, clock }: DelegatedAccessDependencies) {
     this.#client = client;
@@ -76,9 +79,6 @@ export class DelegatedAccess {
     const { status } = await this.#client.create(TOKEN_REVIEW, review);
     const { username: name = "", groups = [], uid, extra } = status?.user ?? {};
     const user = status?.authenticated && name !== "" ? { name, groups, uid, extra } : undefined;
-    this.#users.delete(key);
-    const [oldest] = this.#users.keys();
-    if (this.#users.size >= TOKENS_MAX && oldest !== undefined) this.#users.delete(oldest);
     this.#users.set(key, { user, endMs: this.#clock.monotonicMs() + TOKEN_TTL_MS });
     return user;
   }

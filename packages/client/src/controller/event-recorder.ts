@@ -18,7 +18,14 @@ import { EVENTS, isApiError, isNamespaceTerminating } from "@sagong/api";
 import { EVENT_DETAILS, type EventDetails, eventDetailsAnnotations } from "@sagong/api/extensions";
 import type { Event, ObjectReference } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
-import { type Clock, errorText, type Logger, type Random, TaskGroup } from "@sagong/base";
+import {
+  BoundedMap,
+  type Clock,
+  errorText,
+  type Logger,
+  type Random,
+  TaskGroup,
+} from "@sagong/base";
 import type { ObjectClient } from "../object-client.ts";
 
 export interface EventRecorderDependencies {
@@ -87,7 +94,6 @@ const COMBINED = "(combined from similar events): ";
  * Maximum number of cached messages and reasons. If an evicted message recurs, it gets a new Event.
  */
 const MAX_KNOWN = 4_096;
-const DROPPED_AT_ONCE = 64;
 /**
  * Maximum number of queued events, about 10 MB. Further events are dropped. For scale: a pod that
  * preempts three other pods causes five events.
@@ -108,9 +114,9 @@ export class EventRecorder {
   readonly #component: string;
   readonly #host: string;
   readonly #dependencies: EventRecorderDependencies;
-  readonly #known = new Map<string, CachedEvent>();
-  readonly #similar = new Map<string, SimilarEvents>();
-  readonly #budgets = new Map<string, TokenBucket>();
+  readonly #known = new BoundedMap<string, CachedEvent>(MAX_KNOWN);
+  readonly #similar = new BoundedMap<string, SimilarEvents>(MAX_KNOWN);
+  readonly #budgets = new BoundedMap<string, TokenBucket>(MAX_KNOWN);
   readonly #tasks: TaskGroup;
   readonly #logDropped: (error: unknown) => void;
   /** By name, oldest first. */
@@ -137,7 +143,7 @@ export class EventRecorder {
     const { key, message } = this.#aggregate(event);
     const known = this.#findOngoingEvent(key, event) ?? this.#startEvent(event);
     known.count++;
-    setMostRecent(this.#known, key, known);
+    this.#known.set(key, known);
     const admitted = this.#throttle(this.#buildEvent({ ...event, message }, known));
     if (admitted) this.#enqueue(admitted);
   }
@@ -184,7 +190,7 @@ export class EventRecorder {
     const similar = fresh ? { messages: new Set<string>(), atMs: nowMs } : known;
     similar.atMs = nowMs;
     similar.messages.add(message);
-    setMostRecent(this.#similar, key, similar);
+    this.#similar.set(key, similar);
     // Two containers of one pod can have the same message.
     const part = about.fieldPath ?? "";
     if (similar.messages.size < SIMILAR) return { key: `${key}/${part}/${message}`, message };
@@ -300,25 +306,11 @@ export class EventRecorder {
     const refilled = Math.floor((nowMs - budget.atMs) / REFILL_MS);
     budget.tokens = Math.min(BURST, budget.tokens + refilled);
     budget.atMs += refilled * REFILL_MS;
-    setMostRecent(this.#budgets, key, budget);
+    this.#budgets.set(key, budget);
     return budget;
   }
 }
 
 function objectKey({ kind, namespace, name, uid }: ObjectReference): string {
   return `${kind}/${namespace ?? ""}/${name}/${uid ?? ""}`;
-}
-
-/**
- * Moves `key` to the newest position. Beyond the limit, several old entries are dropped at once,
- * because each search for the oldest one first skips the slots of all removed entries.
- */
-function setMostRecent<Value>(map: Map<string, Value>, key: string, value: Value): void {
-  map.delete(key);
-  map.set(key, value);
-  if (map.size <= MAX_KNOWN) return;
-  for (const oldest of map.keys()) {
-    if (map.size <= MAX_KNOWN - DROPPED_AT_ONCE) return;
-    map.delete(oldest);
-  }
 }

@@ -71,13 +71,11 @@ export class DataLossReader {
 
   #list(resource: Resource, namespace?: string): Promise<readonly DataHolder[]> {
     const id = `${resource.resource} ${namespace}`;
-    const list =
-      this.#lists.get(id) ??
+    return this.#lists.getOrInsertComputed(id, () =>
       this.#source.calls
         .list(resource, { namespace })
-        .then(({ items }) => items.map((object) => ({ resource, object })));
-    this.#lists.set(id, list);
-    return list;
+        .then(({ items }) => items.map((object) => ({ resource, object }))),
+    );
   }
 
   /** A member of a team sees no volumes, and many clusters have no snapshots. */
@@ -97,8 +95,8 @@ export class DataLossReader {
     if (!resource) return undefined;
     const key = resource.namespaced === false ? { name } : { namespace, name };
     const id = [apiVersion, kind, key.namespace, name].join(" ");
-    const found = this.#objects.get(id) ?? ifFound(this.#source.calls.get(resource, key));
-    this.#objects.set(id, found);
-    return found;
+    return this.#objects.getOrInsertComputed(id, () =>
+      ifFound(this.#source.calls.get(resource, key)),
+    );
   }
 }

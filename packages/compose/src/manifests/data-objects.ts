@@ -1,4 +1,3 @@
-import { encodeBase64 } from "@sagong/api/codec";
 import type { ConfigMap, PersistentVolumeClaim, Secret } from "@sagong/api/gen/core-v1";
 import { encodeUtf8 } from "@sagong/base";
 import { textOf } from "../source/data-files.ts";
@@ -14,7 +13,7 @@ export function dataObject({ name, isSecret, entries = {} }: DataSet): ConfigMap
   for (const [key, entry] of Object.entries(entries)) {
     const bytes = typeof entry === "string" ? encodeUtf8(entry) : entry;
     const text = isSecret ? undefined : textOf(bytes);
-    if (text === undefined) encoded.push([key, encodeBase64(bytes)]);
+    if (text === undefined) encoded.push([key, bytes.toBase64()]);
     else texts.push([key, text]);
   }
   const encodedField = isSecret ? "data" : "binaryData";

@@ -2,12 +2,13 @@
  * Caches answers that never change, such as those about the past. Pages request them at every
  * refresh.
  */
+import { BoundedMap } from "@sagong/base";
 
 /** Maximum number of answers. The least recently used ones are dropped. */
 const MAX_ANSWERS = 1_000;
 
 export class AnswerCache {
-  readonly #answers = new Map<string, Promise<unknown>>();
+  readonly #answers = new BoundedMap<string, Promise<unknown>>(MAX_ANSWERS);
 
   /**
    * Returns the known answer, or reads it. `question` must determine the answer and its type. An answer is not kept if
@@ -21,10 +22,7 @@ export class AnswerCache {
     const key = JSON.stringify(question);
     const known = this.#answers.get(key) as Promise<T> | undefined; // The question determines the type.
     const answer = known ?? read();
-    this.#answers.delete(key);
     this.#answers.set(key, answer);
-    const [oldest] = this.#answers.keys();
-    if (this.#answers.size > MAX_ANSWERS && oldest !== undefined) this.#answers.delete(oldest);
     if (known) return known;
     const drop = (): void => {
       if (this.#answers.get(key) === answer) this.#answers.delete(key);

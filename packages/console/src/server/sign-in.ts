@@ -3,7 +3,7 @@
  * memory.
  */
 import { createHash } from "node:crypto";
-import type { Clock } from "@sagong/base";
+import { BoundedMap, type Clock } from "@sagong/base";
 
 export interface SignInDependencies {
   readonly clock: Clock;
@@ -22,9 +22,9 @@ const MAX_SECRETS = 100;
 export class SignIn {
   readonly #dependencies: SignInDependencies;
   /** Digest of each unused code → the time at which it expires. */
-  readonly #codes = new Map<string, number>();
+  readonly #codes = new BoundedMap<string, number>(MAX_SECRETS);
   /** Digests of the valid tokens. */
-  readonly #tokens = new Set<string>();
+  readonly #tokens = new BoundedMap<string, true>(MAX_SECRETS);
 
   constructor(dependencies: SignInDependencies) {
     this.#dependencies = dependencies;
@@ -34,7 +34,6 @@ export class SignIn {
     const { clock, newSecret } = this.#dependencies;
     const code = newSecret();
     this.#codes.set(digest(code), clock.monotonicMs() + CODE_LIFE_MS);
-    dropOldest(this.#codes);
     return code;
   }
 
@@ -51,8 +50,7 @@ export class SignIn {
     const { clock, newSecret } = this.#dependencies;
     if (expiresMs === undefined || expiresMs <= clock.monotonicMs()) return undefined;
     const token = newSecret();
-    this.#tokens.add(digest(token));
-    dropOldest(this.#tokens);
+    this.#tokens.set(digest(token), true);
     return token;
   }
 
@@ -64,9 +62,4 @@ export class SignIn {
 /** Only digests are compared, so the timing of a comparison reveals nothing about the secrets. */
 function digest(secret: string): string {
   return createHash("sha256").update(secret).digest("base64");
-}
-
-function dropOldest(secrets: Map<string, unknown> | Set<string>): void {
-  const [oldest] = secrets.keys();
-  if (secrets.size > MAX_SECRETS && oldest !== undefined) secrets.delete(oldest);
 }

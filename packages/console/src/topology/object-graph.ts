@@ -158,6 +158,6 @@ export class ObjectGraph {
   }
 
   #link(from: string, to: string): void {
-    if (from !== to) this.links.set(from, (this.links.get(from) ?? new Set<string>()).add(to));
+    if (from !== to) this.links.getOrInsertComputed(from, () => new Set()).add(to);
   }
 }

@@ -126,10 +126,10 @@ export class CredentialFilter {
   }
 
   placeholderOf(value: string): string {
-    const placeholder =
-      this.#placeholders.get(value) ?? `${HIDDEN}hidden-${this.#placeholders.size + 1}${HIDDEN}`;
-    this.#placeholders.set(value, placeholder);
-    return placeholder;
+    return this.#placeholders.getOrInsertComputed(
+      value,
+      () => `${HIDDEN}hidden-${this.#placeholders.size + 1}${HIDDEN}`,
+    );
   }
 }
 

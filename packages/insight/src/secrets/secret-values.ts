@@ -82,7 +82,7 @@ export class SecretValues {
     if (value.length < MIN_LENGTH || SWITCH.test(value)) return false;
     if (ORDINARY.test(value) && !hasCredentialWord(key)) return false;
     const start = value.slice(0, MIN_LENGTH);
-    this.#values.set(start, (this.#values.get(start) ?? new Set<string>()).add(value));
+    this.#values.getOrInsertComputed(start, () => new Set()).add(value);
     return true;
   }
 }

@@ -13,8 +13,7 @@ export function collectVerdicts(answers: readonly Answer[]): Verdicts {
     if (isWell || isGuess || isChange(answer)) return;
     const state = withAnswer(undefined, answer);
     if (subject && state) {
-      const states = verdicts.get(subject.type) ?? new Map<string, ObjectState>();
-      verdicts.set(subject.type, states);
+      const states = verdicts.getOrInsertComputed(subject.type, () => new Map());
       for (const name of [subject.name, ...alike.map((one) => one.slice(one.indexOf("/") + 1))]) {
         const key = verdictKey({ ...subject, name });
         if (states.get(key) !== "failing") states.set(key, state);

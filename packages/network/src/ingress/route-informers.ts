@@ -111,15 +111,12 @@ export class RouteInformers {
   }
 
   endpointsOf(key: ServicePortKey): ServiceEndpoints {
-    let found = this.#endpointsOfRoutes.get(key);
-    if (!found) this.#endpointsOfRoutes.set(key, (found = this.#findEndpoints(key)));
-    return found;
+    return this.#endpointsOfRoutes.getOrInsertComputed(key, () => this.#findEndpoints(key));
   }
 
   #findEndpoints({ namespace, name, port, appProtocol }: ServicePortKey): ServiceEndpoints {
     const key = `${namespace}/${name}`;
-    const known = this.#endpoints.get(key) ?? new Map<string, ServiceEndpoints>();
-    this.#endpoints.set(key, known);
+    const known = this.#endpoints.getOrInsertComputed(key, () => new Map());
     const portKey = `${port} ${appProtocol ?? ""}`;
     const there = known.get(portKey);
     if (there) return there;

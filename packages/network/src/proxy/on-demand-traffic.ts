@@ -58,8 +58,8 @@ export class OnDemandTraffic {
 
   /** Registers a connection of a client to a service. */
   enter(service: string, client: Socket): TrackedConnection {
-    const sockets = this.#open.get(service) ?? new Map<Socket, number>();
-    this.#open.set(service, sockets.set(client, 0));
+    const sockets = this.#open.getOrInsertComputed(service, () => new Map());
+    sockets.set(client, 0);
     this.#used.add(service);
     client.once("close", () => {
       this.#used.add(service);

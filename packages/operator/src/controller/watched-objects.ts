@@ -113,10 +113,9 @@ export class WatchedObjects {
   }
 
   #record(ownerKey: string, topic: string, matches: LabelMatcher): void {
-    const interested = this.#interests.get(topic) ?? new Map<string, LabelMatcher[]>();
+    const interested = this.#interests.getOrInsertComputed(topic, () => new Map());
     interested.set(ownerKey, [...(interested.get(ownerKey) ?? []), matches]);
-    this.#interests.set(topic, interested);
-    this.#topics.set(ownerKey, (this.#topics.get(ownerKey) ?? new Set<string>()).add(topic));
+    this.#topics.getOrInsertComputed(ownerKey, () => new Set()).add(topic);
   }
 
   #interestedIn({ resource }: WatchedResource, object: KubeObject): readonly string[] {

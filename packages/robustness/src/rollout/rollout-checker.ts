@@ -110,11 +110,10 @@ export class RolloutChecker implements RequestObserver {
 
   onWatchEvent(process: SimulatedProcess, resource: string, object: KubeObject): void {
     if (resource !== "deployments" && resource !== "replicasets") return;
-    const knowledge = this.#knowledge.get(process) ?? {
+    const knowledge = this.#knowledge.getOrInsertComputed(process, () => ({
       deployments: new Map<string, ObservedObject<Deployment>[]>(),
       replicaSets: new Map<string, ObservedObject<ReplicaSet>[]>(),
-    };
-    this.#knowledge.set(process, knowledge);
+    }));
     const uid = object.metadata.uid ?? "";
     const seen = { atMs: this.#world.nowMs };
     // The cast is safe, because the resource determines the type.

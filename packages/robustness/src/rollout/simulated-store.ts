@@ -70,8 +70,7 @@ export class SimulatedStore {
   ): number | undefined {
     if (version === undefined) return undefined;
     const name = key.slice(0, key.indexOf("/", 1) + 1);
-    const folder = this.#folders.get(name) ?? new Map<string, KubeObject>();
-    this.#folders.set(name, folder);
+    const folder = this.#folders.getOrInsertComputed(name, () => new Map());
     const before = folder.get(key);
     if (after) folder.set(key, after);
     else folder.delete(key);

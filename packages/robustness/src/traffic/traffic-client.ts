@@ -42,11 +42,9 @@ export class TrafficClient {
   }
 
   channel(member: string = this.#member): Channel {
-    const known = this.#channels.get(member);
-    if (known) return known;
-    const channel = this.run.surroundings.connect(this.name, member);
-    this.#channels.set(member, channel);
-    return channel;
+    return this.#channels.getOrInsertComputed(member, () =>
+      this.run.surroundings.connect(this.name, member),
+    );
   }
 
   /** Switches to another member, if there is one. */

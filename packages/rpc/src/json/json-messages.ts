@@ -157,7 +157,7 @@ export class JsonMessages {
       case FieldType.string:
         return reader.string();
       case FieldType.bytes:
-        return toBase64(reader.bytes());
+        return reader.bytes().toBase64();
       case FieldType.bool:
         return reader.bool();
       case FieldType.double:
@@ -186,10 +186,6 @@ function isLengthDelimited(type: number): boolean {
 function fromBase64(text: string): Uint8Array | undefined {
   if (!/^[\w+/-]*={0,2}$/.test(text) || text.replace(/==?$/, "").length % 4 === 1) return undefined;
   return Buffer.from(text, "base64");
-}
-
-function toBase64({ buffer, byteOffset, length }: Uint8Array): string {
-  return Buffer.from(buffer, byteOffset, length).toString("base64");
 }
 
 function toBigInt(value: unknown): bigint | undefined {

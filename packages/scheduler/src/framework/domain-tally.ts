@@ -4,6 +4,7 @@
  * have to visit all nodes. Pure.
  */
 import type { Labels } from "@sagong/api/selectors";
+import { BoundedMap } from "@sagong/base";
 
 /** Labels of all nodes. `version` changes whenever a label changes. */
 export interface Topology {
@@ -31,7 +32,7 @@ interface KeyCounts {
 export class DomainCounter {
   readonly #topology: Topology;
   readonly #byNode = new Map<string, number>();
-  readonly #byKey = new Map<string, KeyCounts>();
+  readonly #byKey = new BoundedMap<string, KeyCounts>(MAX_KEYS);
   #version = 0;
 
   constructor(topology: Topology) {
@@ -51,7 +52,6 @@ export class DomainCounter {
     const counted: KeyCounts = { counts: new Map(), total: 0 };
     for (const [nodeName, count] of this.#byNode)
       addToDomain(counted, this.#topology.labelsOf(nodeName)?.[topologyKey], count);
-    if (this.#byKey.size >= MAX_KEYS) this.#byKey.clear();
     this.#byKey.set(topologyKey, counted);
     return counted;
   }

@@ -7,6 +7,7 @@
  *
  * NM1 Nothing stays cached for a node after the node, its pods or its nominations change.
  */
+import { BoundedMap } from "@sagong/base";
 import type { Verdict } from "./run-filters.ts";
 import type { CandidateNode, NodeScorer, Plugins, Refusal, PodSignature } from "./plugin.ts";
 import { type PodInfo, priorityOf } from "./pod-info.ts";
@@ -20,7 +21,7 @@ import { ReasonCounts, VerdictCounts } from "./refusals.ts";
 const MAX_KINDS = 32;
 
 export class EquivalenceCache {
-  readonly #kinds = new Map<string, NodeVerdictCache>();
+  readonly #kinds = new BoundedMap<string, NodeVerdictCache>(MAX_KINDS);
   readonly #profiles = new WeakMap<Plugins, Signer>();
   #profileCount = 0;
 
@@ -31,10 +32,7 @@ export class EquivalenceCache {
     const signature = sign(pod);
     const known = this.#kinds.get(signature) ?? new NodeVerdictCache(nodeCount);
     // The most recently used kind is the last in the map.
-    this.#kinds.delete(signature);
     this.#kinds.set(signature, known);
-    const oldest = this.#kinds.keys().next().value;
-    if (this.#kinds.size > MAX_KINDS && oldest !== undefined) this.#kinds.delete(oldest);
     return known;
   }
 

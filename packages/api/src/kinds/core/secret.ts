@@ -1,5 +1,4 @@
 import { encodeUtf8 } from "@sagong/base";
-import { encodeBase64 } from "../../codec/base64.ts";
 import type { Secret } from "../../gen/core-v1.ts";
 import { SECRETS } from "../../resources.ts";
 import { AGE, column, NAME } from "../columns.ts";
@@ -33,7 +32,7 @@ export const SECRET: KindDefinition<Secret> = {
 function mergeStringData({ stringData, ...secret }: Secret): Secret {
   const added = Object.entries(stringData ?? {}).map(([key, text]) => [
     key,
-    encodeBase64(encodeUtf8(text)),
+    encodeUtf8(text).toBase64(),
   ]);
   return {
     ...secret,

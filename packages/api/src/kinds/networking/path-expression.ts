@@ -3,7 +3,7 @@
  * the beginning of a path. They have the syntax of RE2, and take linear time.
  */
 import type { RE2JS } from "re2js";
-import { encodeUtf8 } from "@sagong/base";
+import { BoundedMap, encodeUtf8 } from "@sagong/base";
 
 /**
  * Matches a decoded path that has one character for each byte. Returns the whole match and the
@@ -21,12 +21,8 @@ const CACHED_MAX = 4_096;
 /** Loads the library on demand, because that is slow and few ingresses need it. */
 export async function loadPathExpressionCompiler(): Promise<PathExpressionCompiler> {
   const { RE2JS: library } = await import("re2js");
-  const cache = new Map<string, PathExpression | undefined>();
-  return (text) => {
-    if (cache.size >= CACHED_MAX) cache.clear();
-    if (!cache.has(text)) cache.set(text, compile(library, text));
-    return cache.get(text);
-  };
+  const cache = new BoundedMap<string, PathExpression | undefined>(CACHED_MAX);
+  return (text) => cache.getOrInsertComputed(text, () => compile(library, text));
 }
 
 function compile(library: typeof RE2JS, text: string): PathExpression | undefined {

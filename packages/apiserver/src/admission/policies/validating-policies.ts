@@ -100,8 +100,7 @@ async function evaluatePolicy(
 ): Promise<readonly PolicyResults[]> {
   const view = await matcher.matchAndConvert(attributes);
   if (!view) return [];
-  const rules = RULES.get(policy) ?? new PolicyValidator(policy);
-  RULES.set(policy, rules);
+  const rules = RULES.getOrInsertComputed(policy, () => new PolicyValidator(policy));
   const annotations = new Map<string, Set<string>>();
   const found: PolicyResults[] = [];
   for (const { binding, matcher: own } of bindings) {
@@ -127,7 +126,7 @@ async function evaluatePolicy(
         ),
       );
       for (const [key, value] of verdict.annotations)
-        annotations.set(key, (annotations.get(key) ?? new Set()).add(value));
+        annotations.getOrInsertComputed(key, () => new Set()).add(value);
     }
   }
   for (const [key, values] of annotations)

@@ -106,11 +106,10 @@ class WebhookCache {
     reader: AdmissionReader,
   ): readonly PreparedWebhook[] {
     if (configurations.length === 0 || isSubresourceSideEffect(request)) return NONE;
-    let list = this.#lists.get(configurations);
-    if (!list) {
-      list = new WebhookList(configurations, reader.catalogue);
-      this.#lists.set(configurations, list);
-    }
+    const list = this.#lists.getOrInsertComputed(
+      configurations,
+      () => new WebhookList(configurations, reader.catalogue),
+    );
     return list.of(kindOfWrite(request));
   }
 }

@@ -21,8 +21,9 @@ export async function checkMatchConditions(
   if (matchConditions.length === 0) return true;
   // Loaded on demand, because CEL is a large module and few webhooks have conditions.
   const cel = await import("../expressions/webhook-conditions.ts");
-  const conditions = COMPILED.get(webhook) ?? cel.webhookConditions(matchConditions);
-  COMPILED.set(webhook, conditions);
+  const conditions = COMPILED.getOrInsertComputed(webhook, () =>
+    cel.webhookConditions(matchConditions),
+  );
   const access = new cel.AccessDecisionCache(authorizer);
   try {
     const inputs = cel.inputsOf({ attributes, view, access });

@@ -6,7 +6,7 @@ import {
   readJson,
   writeJson,
 } from "@sagong/api/codec";
-import { encodeUtf8 } from "@sagong/base";
+import { BoundedMap, encodeUtf8 } from "@sagong/base";
 import { stringify } from "yaml";
 import {
   type ListParts,
@@ -18,9 +18,9 @@ import {
 } from "./media.ts";
 import { yamlBytes } from "./yaml-parts.ts";
 
-/** Cache of encoded prefixes: one per object kind and per event type. There are only a few. */
-const HEADS = new Map<string, Uint8Array>();
 const MAX_HEADS = 10_000;
+/** Cache of encoded prefixes: one per object kind and per event type. There are only a few. */
+const HEADS = new BoundedMap<string, Uint8Array>(MAX_HEADS);
 const COMMA = encodeUtf8(",");
 const END = encodeUtf8("}");
 const EVENT_END = encodeUtf8("}\n");
@@ -33,7 +33,7 @@ export const JSON_MEDIA: StreamMedia = {
   body: (_type, value) => encodeUtf8(escapeHtmlCharacters(writeJson(value))),
   object: objectParts,
   event: (type, object) => [
-    cachedHeadBytes(`{"type":${JSON.stringify(type)},"object":`),
+    HEADS.getOrInsertComputed(`{"type":${JSON.stringify(type)},"object":`, encodeUtf8),
     ...object,
     EVENT_END,
   ],
@@ -56,17 +56,8 @@ export const JSON_MEDIA: StreamMedia = {
 function objectParts({ kind, apiVersion }: ObjectType, body: Uint8Array): Parts {
   const head = `{"kind":${JSON.stringify(kind)},"apiVersion":${JSON.stringify(apiVersion)}`;
   return body.length === 2
-    ? [cachedHeadBytes(head), END]
-    : [cachedHeadBytes(`${head},`), body.subarray(1)];
-}
-
-function cachedHeadBytes(text: string): Uint8Array {
-  const known = HEADS.get(text);
-  if (known) return known;
-  if (HEADS.size >= MAX_HEADS) HEADS.clear();
-  const bytes = encodeUtf8(text);
-  HEADS.set(text, bytes);
-  return bytes;
+    ? [HEADS.getOrInsertComputed(head, encodeUtf8), END]
+    : [HEADS.getOrInsertComputed(`${head},`, encodeUtf8), body.subarray(1)];
 }
 
 export const PRETTY_JSON_MEDIA: Media = {

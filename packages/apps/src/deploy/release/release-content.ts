@@ -1,6 +1,6 @@
 /** Turns the manifests of a project into the content of its next release. Pure. */
 import type { KubeObject } from "@sagong/api";
-import { encodeBase64, equalTrees } from "@sagong/api/codec";
+import { equalTrees } from "@sagong/api/codec";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { configNames } from "@sagong/api/types";
@@ -116,7 +116,7 @@ function withoutStringData(object: KubeObject): KubeObject {
   const { stringData, ...secret } = object as Secret; // The kind is checked below.
   if (groupKind(object) !== "Secret" || !stringData) return object;
   const encoded = Object.entries(stringData).map(([key, text]: [string, unknown]) => {
-    if (typeof text === "string") return [key, encodeBase64(encodeUtf8(text))];
+    if (typeof text === "string") return [key, encodeUtf8(text).toBase64()];
     throw new CommandError(
       `${objectName(object)}: stringData.${key} is no string: expected quotes`,
     );

@@ -13,10 +13,9 @@ export class ServerPool {
   }
 
   connect(destination: string): Promise<SshConnection> {
-    const connection =
-      this.#connections.get(destination) ?? SshConnection.open(destination, this.#io);
-    this.#connections.set(destination, connection);
-    return connection;
+    return this.#connections.getOrInsertComputed(destination, () =>
+      SshConnection.open(destination, this.#io),
+    );
   }
 
   async inspect(destination: string): Promise<ServerFacts> {

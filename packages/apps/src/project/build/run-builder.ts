@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { createReadStream, existsSync, readFileSync, statSync } from "node:fs";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtempDisposable, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { errorText } from "@sagong/base";
 import { installCommand } from "@sagong/base/real";
@@ -106,12 +106,8 @@ export async function withBuildFolder<T>(
   work: (folder: string) => Promise<T>,
 ): Promise<T> {
   // Use the builders' own temporary folder: it is on a disk, and /tmp may be in memory.
-  const folder = await mkdtemp(join(env["TMPDIR"] || "/var/tmp", "sagong-build-"));
-  try {
-    return await work(folder);
-  } finally {
-    await rm(folder, { recursive: true });
-  }
+  await using folder = await mkdtempDisposable(join(env["TMPDIR"] || "/var/tmp", "sagong-build-"));
+  return await work(folder.path);
 }
 
 async function importBuiltArchive(

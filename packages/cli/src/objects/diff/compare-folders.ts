@@ -1,6 +1,6 @@
 /** Runs the diff program: `diff`, or the one in $KUBECTL_EXTERNAL_DIFF. */
 import { spawn } from "node:child_process";
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtempDisposable, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -33,18 +33,14 @@ export async function compareTexts(
   fill: Fill,
 ): Promise<number> {
   if (output === "json") return printDifferences(io, fill);
-  const folder = await mkdtemp(join(tmpdir(), "sagong-diff-"));
-  const [before, after] = [join(folder, names[0]), join(folder, names[1])];
-  try {
-    await Promise.all([mkdir(before), mkdir(after)]);
-    await fill(async (file, texts) => {
-      if (texts.before !== undefined) await writeFile(join(before, file), texts.before);
-      if (texts.after !== undefined) await writeFile(join(after, file), texts.after);
-    });
-    return await runDiff(io, [before, after]);
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  await using folder = await mkdtempDisposable(join(tmpdir(), "sagong-diff-"));
+  const [before, after] = [join(folder.path, names[0]), join(folder.path, names[1])];
+  await Promise.all([mkdir(before), mkdir(after)]);
+  await fill(async (file, texts) => {
+    if (texts.before !== undefined) await writeFile(join(before, file), texts.before);
+    if (texts.after !== undefined) await writeFile(join(after, file), texts.after);
+  });
+  return await runDiff(io, [before, after]);
 }
 
 /** Prints the objects that the texts show, so that both formats hide the same values. */

@@ -31,8 +31,7 @@ export function createStabilityCheck(
       Math.max((nowMs - sinceMs) * MOMENT_SHARE, MOMENT_MIN_MS),
       MOMENT_MAX_MS,
     );
-    const atMs = settledAtMs.get(run) ?? nowMs + momentMs;
-    settledAtMs.set(run, atMs);
+    const atMs = settledAtMs.getOrInsert(run, nowMs + momentMs);
     return nowMs >= atMs;
   };
 }

@@ -4,6 +4,7 @@
  */
 import { isApiError } from "@sagong/api";
 import { groupVersionPath, type TypeDocument } from "@sagong/api/openapi";
+import { BoundedMap } from "@sagong/base";
 import type { ObjectSession, ServerResource } from "@sagong/client/objects";
 
 const MAX_DOCUMENTS = 5;
@@ -17,8 +18,7 @@ interface CachedDocument {
 
 export class TypeDocuments {
   readonly #session: Pick<ObjectSession, "calls" | "clock">;
-  /** Oldest first. */
-  readonly #kept = new Map<string, CachedDocument>();
+  readonly #kept = new BoundedMap<string, CachedDocument>(MAX_DOCUMENTS);
 
   constructor(session: Pick<ObjectSession, "calls" | "clock">) {
     this.#session = session;
@@ -31,10 +31,7 @@ export class TypeDocuments {
     const kept = this.#kept.get(path);
     if (kept && nowMs - kept.atMs < MAX_AGE_MS) return kept.document;
     const document = this.#fetch(path);
-    this.#kept.delete(path);
     this.#kept.set(path, { atMs: nowMs, document });
-    const [oldest] = this.#kept.keys();
-    if (oldest !== undefined && this.#kept.size > MAX_DOCUMENTS) this.#kept.delete(oldest);
     try {
       return await document;
     } catch (error) {

@@ -40,11 +40,9 @@ export class StoreAccess {
 
   clientOf(endpoints: readonly string[]): EtcdClient {
     const name = endpoints.join(",");
-    const known = this.#clients.get(name);
-    if (known) return known;
-    const client = createEtcdClient({ ...this.connection, endpoints }, { clock: this.#clock });
-    this.#clients.set(name, client);
-    return client;
+    return this.#clients.getOrInsertComputed(name, () =>
+      createEtcdClient({ ...this.connection, endpoints }, { clock: this.#clock }),
+    );
   }
 
   /** Runs a request. Rejects with an `ObjectError` that suggests a fix. */

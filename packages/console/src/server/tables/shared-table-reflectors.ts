@@ -36,12 +36,11 @@ export class SharedTableReflectors {
   } {
     const { resource, namespace } = options;
     const key = [resource.group, resource.version, resource.resource, namespace].join("/");
-    const shared = this.#sources.get(key) ?? {
+    const shared = this.#sources.getOrInsertComputed(key, () => ({
       source: new TableReflector({ ...options, isPast: this.#isPast }, this.#session),
       users: 0,
       timer: undefined,
-    };
-    this.#sources.set(key, shared);
+    }));
     shared.timer?.cancel();
     shared.users++;
     const close = (): void => {

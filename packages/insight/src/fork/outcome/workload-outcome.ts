@@ -48,9 +48,7 @@ export function workloadOutcomes(
   const owners = new Map<string, PodTally>();
   const tally = (namespace: string, about: string): PodTally => {
     const key = `${namespace} ${about}`;
-    const known = owners.get(key) ?? new PodTally(about, namespace);
-    owners.set(key, known);
-    return known;
+    return owners.getOrInsertComputed(key, () => new PodTally(about, namespace));
   };
   const tallyOf = (pod: Stored<Pod>): PodTally =>
     tally(pod.metadata.namespace ?? "", nameOwner(pod));

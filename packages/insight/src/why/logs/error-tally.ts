@@ -1,4 +1,5 @@
 /** Collects the errors in a log of any length. Lines that differ only in numbers are one error. Pure. */
+import { BoundedMap } from "@sagong/base";
 
 export interface LoggedError {
   /** The last such line. */
@@ -39,15 +40,16 @@ function kindOf(line: string): string {
 }
 
 export class ErrorTally {
-  readonly #errors = new Map<
+  readonly #errors: BoundedMap<
     string,
     { line: string; count: number; time: string; first: string }
-  >();
+  >;
   readonly #keepsAll: boolean;
 
   /** With `keepsAll`, every kind of line counts and none is forgotten, so the log must be short. */
   constructor(keepsAll = false) {
     this.#keepsAll = keepsAll;
+    this.#errors = new BoundedMap(keepsAll ? Number.POSITIVE_INFINITY : MAX_ERRORS);
   }
 
   /** The latest error comes last. */
@@ -67,12 +69,7 @@ export class ErrorTally {
     const start = line.slice(0, KEY_LENGTH);
     const key = this.#keepsAll ? kindOf(start) : start.replaceAll(/[a-f\d]{4,}|\d+/g, "");
     const { count = 0, first = time } = this.#errors.get(key) ?? {};
-    this.#errors.delete(key);
     this.#errors.set(key, { line, count: count + 1, time, first });
-    if (!this.#keepsAll && this.#errors.size > MAX_ERRORS) {
-      const [oldest = ""] = this.#errors.keys();
-      this.#errors.delete(oldest);
-    }
   }
 }
 

@@ -1,5 +1,5 @@
 /** Caches upstream responses for their TTL, up to 30 s, like CoreDNS. */
-import type { Clock } from "@sagong/base";
+import { BoundedMap, type Clock } from "@sagong/base";
 import { reduceTtls, ttlSeconds } from "./record-ttls.ts";
 
 const LIFETIME_MAX_SECONDS = 30;
@@ -25,8 +25,7 @@ interface Entry {
 
 export class AnswerCache {
   readonly #clock: Clock;
-  /** Responses in order of arrival. */
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new BoundedMap<string, Entry>(ENTRIES_MAX);
   #misses = 0;
   readonly #hits = { success: 0, denial: 0 };
 
@@ -60,9 +59,6 @@ export class AnswerCache {
   put(key: string, message: Buffer): void {
     const seconds = Math.min(ttlSeconds(message) ?? 0, LIFETIME_MAX_SECONDS);
     if (seconds === 0 || message.length > MESSAGE_BYTES_MAX) return;
-    this.#entries.delete(key);
-    const [oldest] = this.#entries.keys();
-    if (oldest !== undefined && this.#entries.size >= ENTRIES_MAX) this.#entries.delete(oldest);
     const storedMs = this.#clock.monotonicMs();
     this.#entries.set(key, { message, storedMs, lifetimeMs: seconds * 1000 });
   }

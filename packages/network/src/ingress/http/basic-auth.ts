@@ -7,7 +7,7 @@
  */
 import { createHash, createHmac, randomBytes, timingSafeEqual } from "node:crypto";
 import type { PasswordHashes } from "@sagong/api/kinds";
-import { KeyMutex, Mutex } from "@sagong/base";
+import { BoundedMap, KeyMutex, Mutex } from "@sagong/base";
 import { hashApr1 } from "./apr1.ts";
 
 export type LoginResult = "accepted" | "refused" | "busy";
@@ -22,7 +22,7 @@ export class BasicAuth {
   /** Key of the fingerprints, so that no password stays in memory. */
   readonly #key = randomBytes(32);
   /** Fingerprints of correct passwords. They include the hash, so a changed secret applies at once. */
-  readonly #correct = new Set<string>();
+  readonly #correct = new BoundedMap<string, true>(REMEMBERED_MAX);
   /** Unfinished checks, by namespace and fingerprint. */
   readonly #waiting = new Map<string, Map<string, Promise<boolean>>>();
   readonly #namespaceTurn = new KeyMutex();
@@ -62,8 +62,7 @@ export class BasicAuth {
     this.#waiting.set(namespace, waiting.set(fingerprint, result));
     try {
       if (!(await result)) return false;
-      if (this.#correct.size >= REMEMBERED_MAX) this.#correct.clear();
-      this.#correct.add(fingerprint);
+      this.#correct.set(fingerprint, true);
       return true;
     } finally {
       waiting.delete(fingerprint);

@@ -2,7 +2,7 @@
  * Selects the endpoint for the next request, round-robin. Skips endpoints that recently failed to
  * respond.
  */
-import type { Clock } from "@sagong/base";
+import { BoundedMap, type Clock } from "@sagong/base";
 import type { SocketEndpoint } from "../routes/service-endpoints.ts";
 
 /**
@@ -14,7 +14,7 @@ const RESTING_MAX = 10_000;
 
 export class EndpointPicker {
   readonly #clock: Clock;
-  readonly #ejectedUntilMs = new Map<string, number>();
+  readonly #ejectedUntilMs = new BoundedMap<string, number>(RESTING_MAX);
   #next = 0;
 
   constructor({ clock }: { readonly clock: Clock }) {
@@ -42,7 +42,6 @@ export class EndpointPicker {
 
   /** Avoids an endpoint for a while, because it refused a connection or did not respond. */
   eject(endpoint: SocketEndpoint): void {
-    if (this.#ejectedUntilMs.size >= RESTING_MAX) this.#ejectedUntilMs.clear();
     this.#ejectedUntilMs.set(endpoint.key, this.#clock.monotonicMs() + REST_MS);
   }
 

@@ -3,7 +3,7 @@
  * `sessionAffinity: ClientIP` the client's last endpoint comes first. The nftables proxy has rules for
  * this (../nftables/ruleset/rule-chains.ts).
  */
-import { type Clock, type Random, randomBelow } from "@sagong/base";
+import { BoundedMap, type Clock, type Random, randomBelow } from "@sagong/base";
 import { type Endpoint, endpointKey, type ServiceRule } from "../service-rule.ts";
 import type { ChosenEndpoints } from "./front.ts";
 
@@ -14,7 +14,9 @@ export class EndpointPicker {
   readonly #clock: Clock;
   readonly #random: Random;
   /** The latest connection of each client address. The map is ordered from oldest to newest. */
-  readonly #last = new Map<string, { readonly key: string; readonly atMs: number }>();
+  readonly #last = new BoundedMap<string, { readonly key: string; readonly atMs: number }>(
+    MAX_CLIENTS,
+  );
 
   constructor({ clock, random }: { readonly clock: Clock; readonly random: Random }) {
     this.#clock = clock;
@@ -46,9 +48,6 @@ export class EndpointPicker {
   }
 
   #recordAffinity(client: string, endpoint: Endpoint): void {
-    this.#last.delete(client);
     this.#last.set(client, { key: endpointKey(endpoint), atMs: this.#clock.monotonicMs() });
-    const [first] = this.#last.keys();
-    if (this.#last.size > MAX_CLIENTS && first !== undefined) this.#last.delete(first);
   }
 }

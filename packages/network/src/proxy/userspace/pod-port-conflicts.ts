@@ -29,7 +29,7 @@ export class SocketSnapshot {
     for (const rule of rules) {
       for (const { address, port } of podEndpointsOf(rule)) {
         const key = `${rule.protocol} ${port}`;
-        this.#pods.set(key, (this.#pods.get(key) ?? new Set()).add(address));
+        this.#pods.getOrInsertComputed(key, () => new Set()).add(address);
       }
     }
   }
@@ -60,9 +60,7 @@ export class SocketSnapshot {
   }
 
   #sockets(protocol: ListenAddress["protocol"]): Promise<readonly ListeningSocket[]> {
-    const table = this.#tables.get(protocol) ?? readSockets(protocol);
-    this.#tables.set(protocol, table);
-    return table;
+    return this.#tables.getOrInsertComputed(protocol, () => readSockets(protocol));
   }
 }
 

@@ -44,8 +44,10 @@ export class KeptLogIndex {
   add(log: KeptLog): readonly KeptLog[] {
     const { maxBytes } = this.#limits;
     this.#remove(log);
-    const own = this.#namespaces.get(log.namespace) ?? { bytes: 0, logs: new Map() };
-    this.#namespaces.set(log.namespace, own);
+    const own = this.#namespaces.getOrInsertComputed(log.namespace, () => ({
+      bytes: 0,
+      logs: new Map(),
+    }));
     own.logs.set(log.file, log);
     own.bytes += diskBytesOf(log);
     this.#bytes += diskBytesOf(log);

@@ -69,8 +69,10 @@ export function podReferences(namespace: string, parts: PodReferencesParts): Pod
     trustAnchors: (projection) => parts.trustBundles.read(projection, signal),
     podCertificate: (pod, projection, place) => {
       const key = `${pod.metadata.uid}/${place}`;
-      const certificate = certificates.get(key) ?? new PodCertificate(pod, projection, parts);
-      certificates.set(key, certificate);
+      const certificate = certificates.getOrInsertComputed(
+        key,
+        () => new PodCertificate(pod, projection, parts),
+      );
       return certificate.read();
     },
     volumeOfClaim: (name) => storage.local.volumeForClaim({ namespace, name }),

@@ -123,8 +123,7 @@ class Attempt<Value> implements SoftwareTransaction<Value> {
       return value instanceof Uint8Array ? this.#codec.decode(value) : value;
     }
     if (written) return undefined;
-    const read = this.#reads.get(key) ?? this.#read(key);
-    this.#reads.set(key, read);
+    const read = this.#reads.getOrInsertComputed(key, () => this.#read(key));
     return (await read)?.value;
   }
 

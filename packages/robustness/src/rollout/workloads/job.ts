@@ -106,9 +106,10 @@ class JobChecker implements WorkloadChecker {
 
   #endedPodsOf(pod: Pod): Record<Outcome, Set<string>> {
     const uid = ownerOf(pod);
-    const known = this.#ended.get(uid) ?? { succeeded: new Set(), failed: new Set() };
-    this.#ended.set(uid, known);
-    return known;
+    return this.#ended.getOrInsertComputed(uid, () => ({
+      succeeded: new Set(),
+      failed: new Set(),
+    }));
   }
 
   #onJobChanged(before: Job | undefined, after: Job): void {

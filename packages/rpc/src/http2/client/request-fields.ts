@@ -1,4 +1,5 @@
 /** The header fields of gRPC requests (gRPC over HTTP/2, "Requests"). */
+import { BoundedMap } from "@sagong/base";
 import type { CallOptions } from "../../channel.ts";
 import { type Metadata, RpcError, StatusCode } from "../../status.ts";
 import { checkTrailerFields } from "../connection/message-fields.ts";
@@ -28,8 +29,8 @@ export interface RequestFieldsOptions {
 /** Creates the header fields for the requests of one channel. The same method always gets the same list. */
 export class RequestFields {
   readonly #options: RequestFieldsOptions;
-  readonly #heads = new Map<string, readonly HeaderField[]>();
-  readonly #timeouts = new Map<string, readonly HeaderField[]>();
+  readonly #heads = new BoundedMap<string, readonly HeaderField[]>(KEPT_MAX);
+  readonly #timeouts = new BoundedMap<string, readonly HeaderField[]>(KEPT_MAX);
 
   constructor(options: RequestFieldsOptions) {
     this.#options = options;
@@ -37,12 +38,7 @@ export class RequestFields {
 
   /** The fields that all requests to a method share. */
   commonFieldsFor(path: string): readonly HeaderField[] {
-    const known = this.#heads.get(path);
-    if (known !== undefined) return known;
-    const head = this.#buildCommonFields(path);
-    if (this.#heads.size >= KEPT_MAX) this.#heads.clear();
-    this.#heads.set(path, head);
-    return head;
+    return this.#heads.getOrInsertComputed(path, () => this.#buildCommonFields(path));
   }
 
   /**
@@ -71,13 +67,9 @@ export class RequestFields {
   }
 
   #timeoutFields(timeoutMs: number): readonly HeaderField[] {
-    const value = timeoutText(timeoutMs);
-    const known = this.#timeouts.get(value);
-    if (known !== undefined) return known;
-    const fields = [{ name: "grpc-timeout", value }];
-    if (this.#timeouts.size >= KEPT_MAX) this.#timeouts.clear();
-    this.#timeouts.set(value, fields);
-    return fields;
+    return this.#timeouts.getOrInsertComputed(timeoutText(timeoutMs), (value) => [
+      { name: "grpc-timeout", value },
+    ]);
   }
 }
 

@@ -32,13 +32,12 @@ export class LayerFolders {
     for (const [at, name] of names.entries()) {
       const folder = folders[at] ?? "";
       if (existsSync(folder)) continue;
-      const coming =
-        this.#unpacking.get(name) ??
+      const coming = this.#unpacking.getOrInsertComputed(name, () =>
         unpackForOverlay(this.#store, image, at, folder, {
           lower: folders.slice(0, at).toReversed(),
           signal: this.#signal,
-        }).finally(() => this.#unpacking.delete(name));
-      this.#unpacking.set(name, coming);
+        }).finally(() => this.#unpacking.delete(name)),
+      );
       await coming;
     }
     return folders.toReversed();
