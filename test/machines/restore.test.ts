@@ -104,6 +104,8 @@ describe.skipIf(!hasMachines() || findTool("kubectl") === undefined)("a lost con
         "Kept from earlier starts: allow-privileged",
       );
       expect(await nodes("a")).toBe("node/a");
+      const system = await plane.kubectl("a", "get namespace kube-system -o yaml --as member");
+      expect(system).toContain("sagong.dev/restored-at");
       const servers = "get endpoints kubernetes -o jsonpath={.subsets[*].addresses[*].ip}";
       expect(await plane.kubectl("a", servers)).toBe("10.31.0.1");
       await expectWorkload("a");

@@ -27,7 +27,7 @@ afterEach(() => rmSync(dir, { recursive: true }));
 
 const nodeFolder = (cluster: string, node = "node-1"): string => join(dir, cluster, node);
 const open = (cluster: string): LocalVolumes =>
-  new LocalVolumes((node) => (node.startsWith("node-") ? nodeFolder(cluster, node) : undefined), 0);
+  new LocalVolumes((node) => (node.startsWith("node-") ? nodeFolder(cluster, node) : undefined));
 
 /**
  * Builds the volume for the claim `default/<claim>`, as created by a node whose cluster is in the
@@ -170,13 +170,4 @@ it("reports volumes that it cannot read because they are encrypted", () => {
   const [sentence] = volumes.describeMissingFiles();
   expect(sentence).toContain("pvc-data");
   expect(sentence).toContain("may wait for their files");
-});
-
-it("the namespace kube-system gets the time of the restore", () => {
-  const key = "/registry/namespaces/kube-system";
-  const value = codec.encode(key, { metadata: { name: "kube-system" } });
-  expect(restoreVolumes(open("second"), [[key, value]]).get("kube-system")?.metadata).toEqual({
-    name: "kube-system",
-    annotations: { "sagong.dev/restored-at": "1970-01-01T00:00:00Z" },
-  });
 });

@@ -6,17 +6,12 @@
  * Such volumes move to the folder of the restored cluster before its first start. Files that are
  * already there stay; otherwise no folder is created, so the node starts no pod on an empty volume.
  * All other volumes stay unchanged. An encrypted one keeps its path, which its node then ignores.
- *
- * The namespace kube-system gets the time of the restore. A release then knows that the backups of a
- * claim that this cluster lacks are from the original.
  */
 import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { isApiError, type KubeObject } from "@sagong/api";
-import { RESTORED_AT } from "@sagong/api/extensions";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { loadSchema } from "@sagong/api/load-schema";
-import { timeText } from "@sagong/api/meta";
 import { LOCAL_PROVISIONER, nodeOfVolume, PROVISIONED_BY } from "@sagong/api/types";
 import { ObjectCodec, STORE_ROOT } from "@sagong/apiserver/storage";
 import type { FoundVersion, StoreContents } from "@sagong/kv/backup";
@@ -24,7 +19,6 @@ import { volumeFolder } from "@sagong/node";
 import { missingFilesAdvice } from "./missing-files-advice.ts";
 
 const VOLUMES = `${STORE_ROOT}/persistentvolumes/`;
-const SYSTEM_NAMESPACE = "/namespaces/kube-system";
 /** Maximum number of names that one message lists. */
 const NAMES_MAX = 10;
 
@@ -37,7 +31,6 @@ interface LocalVolume {
 
 export class LocalVolumes {
   readonly #folderOfNode: (nodeName: string) => string | undefined;
-  readonly #nowMs: number;
   readonly #codec = new ObjectCodec({ schema: loadSchema() });
   /** The volumes, indexed by the PersistentVolume's store key. */
   readonly #volumes = new Map<string, LocalVolume>();
@@ -48,9 +41,8 @@ export class LocalVolumes {
    * `folderOfNode` returns a node's data folder, or undefined if that folder is not inside the
    * cluster's folder.
    */
-  constructor(folderOfNode: (nodeName: string) => string | undefined, nowMs: number) {
+  constructor(folderOfNode: (nodeName: string) => string | undefined) {
     this.#folderOfNode = folderOfNode;
-    this.#nowMs = nowMs;
   }
 
   /** Returns a backup's contents, with volume paths rewritten for the restored cluster. */
@@ -91,22 +83,12 @@ export class LocalVolumes {
     let next = versions.next();
     for (; !next.done; next = versions.next()) {
       const { version } = next.value;
-      let { value } = version;
-      if (version.key.startsWith(VOLUMES)) value = this.#rewriteVolume(version);
-      if (version.key === STORE_ROOT + SYSTEM_NAMESPACE) value = this.#withRestoreTime(value);
+      const value = version.key.startsWith(VOLUMES) ? this.#rewriteVolume(version) : version.value;
       yield value === version.value
         ? next.value
         : { ...next.value, version: { ...version, value } };
     }
     return next.value;
-  }
-
-  #withRestoreTime(value: Uint8Array): Uint8Array {
-    const namespace = this.#decode(SYSTEM_NAMESPACE, value);
-    if (!namespace) return value;
-    const annotations = { ...namespace.metadata.annotations, [RESTORED_AT]: timeText(this.#nowMs) };
-    const metadata = { ...namespace.metadata, annotations };
-    return this.#codec.encode(SYSTEM_NAMESPACE, { ...namespace, metadata });
   }
 
   /** Returns undefined for a value that only the API server's keys can open. */

@@ -1,9 +1,13 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { CLUSTER_ROLE_BINDINGS, NAMESPACES } from "@sagong/api";
+import { realClock } from "@sagong/base/real";
+import { openMemoryCluster } from "@sagong/insight/fork";
+import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import { writeRecord } from "../layout/cluster-record.ts";
 import { lockDataDir } from "../layout/data-dir-lock.ts";
+import { publishRestore } from "./publish-restore.ts";
 import { replaceMemberData } from "./replace-member-data.ts";
 
 let dir: string;
@@ -48,4 +52,22 @@ it("replaceMemberData() changes nothing while the cluster runs, or if the backup
   await expect(damaged).rejects.toThrow("the file is damaged");
   expect(readdirSync(dir).toSorted()).toEqual(["cluster.json", "store-1"]);
   expect(read("store-1")).toBe("first");
+});
+
+it("each start after a restore tells all users its time", async () => {
+  const cluster = await openMemoryCluster({ clock: realClock() });
+  onTestFinished(() => cluster.close());
+  const { client } = cluster;
+  const system = { name: "kube-system" };
+  await client.create(NAMESPACES, { metadata: system });
+  const readers = async () => (await client.list(CLUSTER_ROLE_BINDINGS)).items;
+  await publishRestore(dir, client);
+  expect(await readers()).toEqual([]);
+  await replace("second");
+  await publishRestore(dir, client);
+  await publishRestore(dir, client);
+  expect((await client.get(NAMESPACES, system)).metadata.annotations).toEqual({
+    "sagong.dev/restored-at": "1970-01-01T00:00:00Z",
+  });
+  expect(await readers()).toMatchObject([{ subjects: [{ name: "system:authenticated" }] }]);
 });

@@ -71,7 +71,7 @@ export async function replaceMemberData(
     };
     await clear();
     const { LocalVolumes } = await import("./own-volumes.ts"); // Only needed here.
-    const ownVolumes = new LocalVolumes((nodeName) => nodeFolder(dataDir, nodeName), nowMs);
+    const ownVolumes = new LocalVolumes((nodeName) => nodeFolder(dataDir, nodeName));
     let network: NetworkRecord | undefined;
     let volumes: readonly string[];
     try {
@@ -97,6 +97,7 @@ export async function replaceMemberData(
       network: restored,
       isNetworkChosen: restored?.kind === record.network?.kind && isNetworkChosen(record),
       hasRun: true,
+      restoredAtMs: nowMs,
     });
     return { moved, volumes };
   } finally {

@@ -27,6 +27,8 @@ export interface ClusterRecord {
   readonly publicPorts?: true | undefined;
   /** The simulated nodes of the last start. */
   readonly simulatedNodes?: SimulatedNodeSettings | undefined;
+  /** The time at which a backup was last restored into this folder. */
+  readonly restoredAtMs?: number | undefined;
 }
 
 const RECORD = "cluster.json";
@@ -67,7 +69,7 @@ export function parseRecord(text: string): ClusterRecord | undefined {
     return undefined; // The caller refuses every invalid record, whatever the reason.
   }
   if (!isRecord(value)) return undefined;
-  const { format, members, nodes, simulatedNodes } = value;
+  const { format, members, nodes, simulatedNodes, restoredAtMs } = value;
   if (format !== 1 || typeof members !== "number") return undefined;
   if (nodes !== undefined && !isNodeCount(nodes)) return undefined;
   const hasRun = "hasRun" in value ? value["hasRun"] === true : undefined;
@@ -79,6 +81,7 @@ export function parseRecord(text: string): ClusterRecord | undefined {
   if ("machine" in value && machine === undefined) return undefined;
   const publicPorts = value["publicPorts"] === true || undefined;
   if (simulatedNodes !== undefined && !isSimulatedNodeSettings(simulatedNodes)) return undefined;
+  if (restoredAtMs !== undefined && typeof restoredAtMs !== "number") return undefined;
   return {
     format,
     members,
@@ -89,6 +92,7 @@ export function parseRecord(text: string): ClusterRecord | undefined {
     machine,
     publicPorts,
     simulatedNodes,
+    restoredAtMs,
   };
 }
 
@@ -102,7 +106,7 @@ export function recordSuccessfulStart(dataDir: string, nodes: number): void {
 /** Updates the machine and network in the record. The caller must hold the folder's lock. */
 export function recordMachine(
   dataDir: string,
-  changed: Pick<ClusterRecord, "machine" | "network">,
+  changed: Pick<ClusterRecord, "machine" | "network" | "restoredAtMs">,
 ): void {
   const record = readRecord(dataDir);
   if (record) writeRecord(dataDir, { ...record, ...changed });

@@ -48,7 +48,10 @@ export async function restoreMachine(
     const layout = await prepareMachine(dataDir, { machine, network, keys }, dependencies.clock);
     const { restoreStore } = await import("./restore-store.ts"); // Only needed here.
     await restoreStore(path, layout, dependencies);
-    recordMachine(dataDir, { machine: { ...machine, standing: "member", isAlone: true } });
+    recordMachine(dataDir, {
+      machine: { ...machine, standing: "member", isAlone: true },
+      restoredAtMs: dependencies.clock.wallMs(),
+    });
   } finally {
     release();
   }

@@ -42,7 +42,6 @@ export async function restoreStore(
     await removeTree(config.dataDir);
     const volumes = new LocalVolumes(
       (nodeName) => layout.nodes.find(({ name }) => name === nodeName)?.dataDir,
-      clock.wallMs(),
     );
     const { revision } = await restoreMember(
       volumes.of(new FilteredSnapshotContents(file.database)),

@@ -32,6 +32,7 @@ import {
   runNode,
 } from "./in-process-components.ts";
 import { LogFile } from "./log-file.ts";
+import { publishRestore } from "../backup/publish-restore.ts";
 import { publishJoinInfo } from "./publish-join-info.ts";
 import { waitForBootstrap, hasLeader, waitForNodesReady, waitForStoreReady } from "./readiness.ts";
 import { renewClusterCertificates } from "./renew-cluster-certificates.ts";
@@ -170,6 +171,7 @@ export async function runSingle(
         parts.push(await runSimulatedNodes(layout, { ...around, signal, client }));
       }
       await waitForNodesReady(layout, { clock, signal, client });
+      await publishRestore(layout.dataDir, client);
       if (layout.isKept) await publishJoinInfo(layout, { client, ca: api.pki.ca });
       return started;
     });

@@ -19,6 +19,7 @@ import { migrateMovedFolder } from "./adopt-folder.ts";
 import { endRemovedNodes, endUnmanagedPods } from "./end-removed-nodes.ts";
 import { namespaceCommandPrefix } from "./node-namespaces.ts";
 import { trustOnlyClusterCa } from "./own-authority.ts";
+import { publishRestore } from "../backup/publish-restore.ts";
 import { publishCa, publishJoinInfo } from "./publish-join-info.ts";
 import {
   waitForAgentsListening,
@@ -139,6 +140,7 @@ export async function runProcesses(
         waitForNodesReady(layout, { clock, signal, client }).then(() =>
           waitForAgentsListening(layout, { clock, signal }),
         ),
+        publishRestore(layout.dataDir, client),
         publishJoinInfo(layout, { client, ca: pki.ca }),
       ]),
     );

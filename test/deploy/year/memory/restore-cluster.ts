@@ -8,10 +8,7 @@ import { repositoryRoot } from "../../../support/repository-root.ts";
 
 type FolderOfNode = (name: string) => string | undefined;
 interface OwnVolumes {
-  readonly LocalVolumes: new (
-    folderOf: FolderOfNode,
-    nowMs: number,
-  ) => {
+  readonly LocalVolumes: new (folderOf: FolderOfNode) => {
     of(contents: Pick<StoreContents, "versions">): StoreContents;
     describeMissingFiles(): readonly string[];
   };
@@ -23,7 +20,7 @@ const codec = new ObjectCodec({ schema: loadSchema() });
 
 /** The new servers have the folders of the old ones, so the objects stay as they are. */
 export function restoreVolumes(volumes: readonly PersistentVolume[], folderOf: FolderOfNode): void {
-  const restored = new LocalVolumes(folderOf, 0);
+  const restored = new LocalVolumes(folderOf);
   const contents = restored.of({
     *versions() {
       for (const volume of volumes) {

@@ -59,10 +59,17 @@ export async function planFirstRestores(
   const planned = listPlannedClaims(objects);
   const start = planned.length > 0 ? await readStartTime(session, isFirst) : undefined;
   if (start === undefined) return [];
-  const app = await readAppState(session);
+  const { items: claims } = await calls.list(CLAIMS, { namespace });
   const unbound = planned.filter(({ claimName }) =>
-    app.claims.every(({ metadata, spec }) => metadata.name !== claimName || !spec?.volumeName),
+    claims.every(({ metadata, spec }) => metadata.name !== claimName || !spec?.volumeName),
   );
+  if (unbound.length === 0) return [];
+  const app = await readAppState(session).catch((error: unknown) => {
+    if (!isApiError(error, "Forbidden")) throw error;
+    throw new CommandError(
+      `${unbound.map(({ claimName }) => claimName).join(", ")} may have backups from before ${start}, when this cluster took the place of another. Ask an administrator to make this release, or add --no-restore to start with empty volumes`,
+    );
+  });
   // Volumes that share a pod must be on one node.
   const common = app.liveNodes.find((one) => unbound.every(({ pod }) => acceptsPod(one, pod)));
   const restores: FirstRestore[] = [];
@@ -82,7 +89,7 @@ export async function planFirstRestores(
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
       // A folder can be created and allowed only after the servers are installed.
-      if (!entries["repository"]?.startsWith("/"))
+      if (!isFirst || !entries["repository"]?.startsWith("/"))
         throw new CommandError(
           `${claim} may have backups, but they cannot be read: ${error.message}. Remove the cause, or add --no-restore to start with empty volumes`,
         );
@@ -104,7 +111,7 @@ async function readStartTime({ calls }: Session, isFirst: boolean): Promise<stri
       metadata.annotations?.[RESTORED_AT] ?? (isFirst ? metadata.creationTimestamp : undefined)
     );
   } catch (error) {
-    // A member of a team may not restore volumes either.
+    // A restored cluster lets every user read this namespace.
     if (!isFirst && isApiError(error, "Forbidden", "NotFound")) return undefined;
     throw error;
   }

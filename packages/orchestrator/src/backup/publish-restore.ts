@@ -1,0 +1,34 @@
+/**
+ * Tells all users when the cluster was restored. Backups of volumes from before that time belong to
+ * the original. The API server writes this, because only it has the keys of encrypted objects.
+ */
+import { CLUSTER_ROLE_BINDINGS, CLUSTER_ROLES, NAMESPACES } from "@sagong/api";
+import { RESTORED_AT } from "@sagong/api/extensions";
+import { timeText } from "@sagong/api/meta";
+import type { ObjectClient } from "@sagong/client";
+import { createIfMissing } from "@sagong/client/controller";
+import { readRecord } from "../layout/cluster-record.ts";
+
+const SYSTEM = "kube-system";
+const ROLE = "sagong:restore-time-viewer";
+const apiGroup = "rbac.authorization.k8s.io";
+
+/** Does nothing unless the cluster was restored into this folder. */
+export async function publishRestore(dataDir: string, client: ObjectClient): Promise<void> {
+  const { restoredAtMs } = readRecord(dataDir) ?? {};
+  if (restoredAtMs === undefined) return;
+  const patch = { metadata: { annotations: { [RESTORED_AT]: timeText(restoredAtMs) } } };
+  await client.patch(NAMESPACES, { name: SYSTEM }, patch, { type: "merge" });
+  const metadata = { name: ROLE };
+  await createIfMissing(client, CLUSTER_ROLES, {
+    metadata,
+    rules: [
+      { verbs: ["get"], apiGroups: [""], resources: ["namespaces"], resourceNames: [SYSTEM] },
+    ],
+  });
+  await createIfMissing(client, CLUSTER_ROLE_BINDINGS, {
+    metadata,
+    roleRef: { apiGroup, kind: "ClusterRole", name: ROLE },
+    subjects: [{ apiGroup, kind: "Group", name: "system:authenticated" }],
+  });
+}
