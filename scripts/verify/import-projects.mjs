@@ -86,7 +86,10 @@ function fail(project, why) {
 /** @param {string} path */
 async function importProject(path) {
   const project = basename(path);
-  const { code, out, err } = await typeCommand(importCommand, [path]);
+  const { code, out, err } = await typeCommand(
+    (args, io) => importCommand(args, io, async () => []),
+    [path],
+  );
   if (code !== 0) return fail(project, err.slice(err.indexOf("error: ")).trim());
   const warnings = err.split("\n").filter((line) => line.startsWith("Warning: "));
   if (warnings.length > 0) warned++;

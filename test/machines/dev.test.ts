@@ -59,6 +59,12 @@ services:
     build: { context: api, dockerfile: api.Dockerfile }
     command: ["sh", "-c", "while :; do echo ${greeting}; sleep 1; done"]
     depends_on: [api]
+  n:
+    build: { context: api, dockerfile: api.Dockerfile }
+    scale: 2
+    volumes: [/state]
+    command: &remember ["sh", "-c", "echo ${greeting} >>state/log; echo saw $$(cat state/log); exec sleep 600"]
+  host: { image: host, volumes: [/state], command: *remember }
 `;
 
   beforeAll(async () => {
@@ -94,7 +100,7 @@ services:
       await once(dev, "exit");
     }
     await run(process.execPath, [SAGONG, "stop"], { cwd: app, env });
-    for (const service of ["web", "api", "worker", "broken"])
+    for (const service of ["web", "api", "worker", "n", "broken"])
       await run(process.execPath, [SAGONG, "image", "rm", `shop-${service}`], { env });
     removeTreeSync(dir);
   }, LIMIT_MS);
@@ -160,6 +166,9 @@ services:
     });
     await retryUntil("the worker says the new text", LIMIT_MS, async () => {
       expect(said).toContain("worker | bye\n");
+    });
+    await retryUntil("each replica finds its own anonymous volume", LIMIT_MS, async () => {
+      expect(said.match(/\| saw hello bye$/gm)).toHaveLength(3);
     });
     await retryUntil("the reason is printed", LIMIT_MS, async () => {
       expect(said).toMatch(/^broken .*exit code 3[\s\S]*\| no database/m);

@@ -154,3 +154,29 @@ volumes: {db: {}, ex: {}}`);
     expect(() => importInMemory(service(fields), LIVE)).toThrow(message);
   });
 });
+
+describe("the anonymous volumes of an import", () => {
+  const options = { imageVolumes: () => ["/state/", "/www/cache"] };
+  const convert = (fields: string) =>
+    importInMemory(service(`volumes: [/www], ${fields}`), options).objects;
+
+  it("are claims of each replica", () => {
+    const volumeClaimTemplates = ["a--www", "a--state"].map((name) => ({ metadata: { name } }));
+    expect(convert("scale: 2")["StatefulSet/a"]).toMatchObject({ spec: { volumeClaimTemplates } });
+  });
+
+  it("are claims of a job", () => {
+    expect(Object.keys(convert('restart: "no"'))).toEqual(
+      expect.arrayContaining([
+        "Job/a",
+        "PersistentVolumeClaim/a--www",
+        "PersistentVolumeClaim/a--state",
+      ]),
+    );
+  });
+
+  it("are refused in a global service, unless it is ephemeral", () => {
+    expect(() => convert("deploy: {mode: global}")).toThrow(/\/www, \/state\. .* x-ephemeral/);
+    expect(convert("deploy: {mode: global}, x-ephemeral: true")["DaemonSet/a"]).toBeDefined();
+  });
+});

@@ -3,6 +3,7 @@ export { type Build, isRemoteContext, type ServiceBuild } from "./build.ts";
 export { COMPOSE_NAMES, NoComposeFileError } from "./compose/choose-files.ts";
 export type { ClaimMount, LiveSettings, ProductionSettings } from "./compose/compose-context.ts";
 export { parseDotenv } from "./compose/dotenv.ts";
+export { anonymousPaths } from "./compose/kept-volumes.ts";
 export { shellWords } from "./compose/shell-words.ts";
 export { identifyProject } from "./identify-project.ts";
 export {

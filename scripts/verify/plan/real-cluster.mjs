@@ -241,7 +241,7 @@ export class RealCluster {
       return this.#run(command, ["-f", "-", ...flags], list);
     }
     const { code, out, err } = await this.#run(
-      importCommand,
+      (args, io) => importCommand(args, io, async () => []),
       ["-"],
       "compose" in change ? change.compose : "",
     );

@@ -25,7 +25,7 @@ const FILES = {
   "invalid.json": { ...configMap(""), metadata: { name: "No Name" } },
   "web.json": pod("web", { terminationGracePeriodSeconds: 0 }),
   "pending.json": pod("pending", { nodeSelector: { disk: "none" } }),
-  "compose.yaml": { services: { web: { image: "nginx:1", ports: ["8080:80"] } } },
+  "compose.yaml": { services: { web: { image: "host", ports: ["8080:80"] } } },
 };
 
 /**

@@ -8,8 +8,8 @@ const volumes = [
   { name: "mounted", hostPath: { path: "/mounted" } },
   { name: "scratch", emptyDir: {} },
 ];
-const folderFor = (name: string): string | undefined => {
-  const metadata = { annotations: { [ANONYMOUS_VOLUMES]: name } };
+const folderFor = (name: string, labels = {}): string | undefined => {
+  const metadata = { labels, annotations: { [ANONYMOUS_VOLUMES]: name } };
   return anonymousVolumesFolder(
     { metadata, spec: { containers: [container], volumes } },
     container,
@@ -19,6 +19,14 @@ const folderFor = (name: string): string | undefined => {
 describe("anonymousVolumesFolder()", () => {
   it("returns the path of the named volume", () => {
     expect(folderFor("kept")).toBe("/kept");
+  });
+
+  it.each([
+    ["0", "/kept"],
+    ["1", "/kept/1"],
+    ["..", "/kept"],
+  ])("gives the replica %s the folder %s", (index, folder) => {
+    expect(folderFor("kept", { "apps.kubernetes.io/pod-index": index })).toBe(folder);
   });
 
   it.each(["mounted", "scratch", "missing"])("refuses the volume %s", (name) => {

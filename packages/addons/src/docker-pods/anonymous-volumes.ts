@@ -4,9 +4,11 @@ import { ANONYMOUS_VOLUMES } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import { readContainerAnnotation } from "./read-annotation.ts";
 
+const POD_INDEX = "apps.kubernetes.io/pod-index";
+
 /**
- * Returns the machine's folder for the container's anonymous volumes, or undefined. Throws
- * `RuntimeError`.
+ * Returns the machine's folder for the container's anonymous volumes, or undefined. Each further
+ * pod of a StatefulSet has its own. Throws `RuntimeError`.
  */
 export function anonymousVolumesFolder(pod: Pod, container: Container): string | undefined {
   return readContainerAnnotation(pod, container, ANONYMOUS_VOLUMES, (name) => {
@@ -15,7 +17,8 @@ export function anonymousVolumesFolder(pod: Pod, container: Container): string |
     const isMounted = allContainers(pod).some(({ volumeMounts = [] }) =>
       volumeMounts.some((mount) => mount.name === name),
     );
-    if (path !== undefined && !isMounted) return path;
+    const index = Number(pod.metadata.labels?.[POD_INDEX]);
+    if (path !== undefined && !isMounted) return index > 0 ? `${path}/${index}` : path;
     throw new Error(
       `${JSON.stringify(name)} is invalid, expected a hostPath volume that no container mounts`,
     );

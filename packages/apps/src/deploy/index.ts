@@ -52,3 +52,4 @@ export { removeFromProject } from "./removal/remove-from-project.ts";
 export { serveTunnel } from "./servers/serve-tunnel.ts";
 export { readServerList, serverListPath } from "./servers/server-list.ts";
 export type { Target } from "./servers/open-target.ts";
+export { findImageVolumes } from "./images/find-image-volumes.ts";

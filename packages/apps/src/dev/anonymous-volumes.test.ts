@@ -1,6 +1,6 @@
 import type { Workload } from "@sagong/compose";
 import { describe, expect, it } from "vitest";
-import { planAnonymousVolumes } from "./anonymous-volumes.ts";
+import { anonymousVolumesFolder } from "./anonymous-volumes.ts";
 
 const place = { dataDir: "/data", namespace: "shop" };
 const scratch = (path: string, emptyDir: object) => ({
@@ -9,27 +9,26 @@ const scratch = (path: string, emptyDir: object) => ({
 });
 const plan = (ofImage: readonly string[] | undefined, more: object = {}) => {
   const workload = { name: "db", sourceName: "db", mounts: [], container: { image: "db" } };
-  return planAnonymousVolumes({ ...workload, ...more } as unknown as Workload, ofImage, place);
+  return anonymousVolumesFolder({ ...workload, ...more } as unknown as Workload, ofImage, place);
 };
 
-describe("planAnonymousVolumes()", () => {
+describe("anonymousVolumesFolder()", () => {
   it("gives a folder to a service that has or may have anonymous volumes", () => {
-    const kept = { folder: "/data/volumes/_anonymous/shop/db" };
+    const kept = "/data/volumes/_anonymous/shop/db";
     expect(plan(["/db"])).toEqual(kept);
     expect(plan([], { mounts: [scratch("/db", {})] })).toEqual(kept);
     expect(plan(undefined)).toEqual(kept);
   });
 
   it("gives no folder to other services", () => {
-    expect(plan([])).toEqual({});
-    expect(plan(["/db/"], { mounts: [scratch("/db", { medium: "Memory" })] })).toEqual({});
+    expect(plan([])).toBeUndefined();
+    expect(plan(["/db/"], { mounts: [scratch("/db", { medium: "Memory" })] })).toBeUndefined();
   });
 
-  it("warns about volumes that it cannot keep", () => {
-    expect(plan(["/db"], { replicas: 2 })).toEqual({
-      warning: expect.stringContaining("db has 2 replicas, so it loses the data in /db"),
-    });
-    const host = { container: { image: "host" }, mounts: [scratch("/db", {})] };
-    expect(plan(undefined, host).warning).toContain("db runs as a process of this machine");
+  it("gives a folder to replicas and to a host process", () => {
+    expect(plan(["/db"], { replicas: 2 })).toBeDefined();
+    const host = { container: { image: "host" } };
+    expect(plan(undefined, host)).toBeUndefined();
+    expect(plan(undefined, { ...host, mounts: [scratch("/db", {})] })).toBeDefined();
   });
 });

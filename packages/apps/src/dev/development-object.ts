@@ -82,18 +82,22 @@ export function applyDevOverrides(object: KubeObject, development: DevOverrides)
       ...(volumes.length > 0 ? { volumes } : {}),
     },
   };
-  return {
-    ...object,
-    spec: { ...strategyOf(object), ...spec, template },
-  } as KubeObject;
+  return withReplacement({ ...object, spec: { ...spec, template } } as KubeObject, development);
 }
 
 /**
  * The old container ends first, as in Compose. Otherwise the old and new containers would use the
- * same files and ports.
+ * same files and ports. A replica finds its anonymous volumes by its number in a StatefulSet.
  */
-function strategyOf({
-  kind,
-}: KubeObject): Pick<NonNullable<Deployment["spec"]>, "strategy"> | object {
-  return kind === "Deployment" ? { strategy: { type: "Recreate" } } : {};
+function withReplacement(object: KubeObject, { anonymousFolder }: DevOverrides): KubeObject {
+  if (object.kind !== "Deployment") return object;
+  const { strategy = { type: "Recreate" }, ...spec } = (object as Deployment).spec ?? {}; // The kind determines the type.
+  if (anonymousFolder === undefined || ((object as Deployment).spec?.replicas ?? 1) <= 1)
+    return { ...object, spec: { strategy, ...spec } } as KubeObject;
+  const updateStrategy = { rollingUpdate: { maxUnavailable: "100%" } };
+  return {
+    ...object,
+    kind: "StatefulSet",
+    spec: { podManagementPolicy: "Parallel", updateStrategy, ...spec },
+  } as KubeObject;
 }

@@ -29,7 +29,7 @@ import { ServiceBuilds } from "../project/build/service-builds.ts";
 import { type DevProject, VOLUMES } from "../project/load-project.ts";
 import type { App } from "../project/project-apps.ts";
 import { remarkLine } from "../project/remark-line.ts";
-import { planAnonymousVolumes } from "./anonymous-volumes.ts";
+import { anonymousVolumesFolder } from "./anonymous-volumes.ts";
 import type { DevCluster } from "./dev-cluster.ts";
 import { type DevOverrides, applyDevOverrides } from "./development-object.ts";
 import { serviceDnsProblem } from "./names-obstacle.ts";
@@ -268,7 +268,9 @@ export class LiveProject {
     const isSame = !this.#toMountAgain.delete(name) && this.#prepared.get(name) === preparation;
     if (isSame && known?.image === digest && known?.imageName === imageName) return;
     const ofImage = await readImageVolumes(image, store);
-    const anonymousFolder = this.#placeAnonymousVolumes(workload, ofImage);
+    const anonymousFolder = this.#options.keepsAnonymousVolumes
+      ? anonymousVolumesFolder(workload, ofImage, this.#options)
+      : undefined;
     const withoutRoot = !shareImage && needsUserNamespace() && hasSubordinateIds();
     const context = { store, image, signal: io.signal, withoutRoot };
     if (image) await shareImage?.(image, context);
@@ -291,17 +293,6 @@ export class LiveProject {
       if (rule.initialSync) this.#copy(workload, rule, initialPaths(workload, rule, dataDir));
     }
     recordStagedFiles(folder, key, staged);
-  }
-
-  /** Returns the folder for the service's anonymous volumes, or warns that they are not kept. */
-  #placeAnonymousVolumes(
-    workload: Workload,
-    ofImage: readonly string[] | undefined,
-  ): string | undefined {
-    if (!this.#options.keepsAnonymousVolumes) return undefined;
-    const { folder, warning } = planAnonymousVolumes(workload, ofImage, this.#options);
-    if (warning !== undefined) this.#options.progress.say(warning);
-    return folder;
   }
 
   async #deploy(): Promise<void> {
@@ -413,6 +404,6 @@ export class LiveProject {
   }
 }
 
-function preparationKey({ build, watch, mounts, container, replicas = 1 }: Workload): string {
-  return JSON.stringify([build, watch, mounts, container.image, replicas > 1]);
+function preparationKey({ build, watch, mounts, container }: Workload): string {
+  return JSON.stringify([build, watch, mounts, container.image]);
 }

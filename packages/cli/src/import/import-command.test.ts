@@ -11,9 +11,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { IS_WINDOWS } from "@sagong/base/real";
 import { fileURLToPath } from "node:url";
+import type { Command } from "@sagong/base/terminal";
 import { type CommandResult, typeCommand } from "@sagong/base/testing";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { importCommand } from "./import-command.ts";
+
+/** The images of these tests are in no registry. Only `db` has a `VOLUME`. */
+const importOffline: Command = (args, io) =>
+  importCommand(args, io, async (name) => {
+    if (name === "private") throw new Error("access denied");
+    return name === "db" ? ["/var/lib/db"] : [];
+  });
 
 function createProject(files: Readonly<Record<string, string | Uint8Array>>): {
   readonly dir: string;
@@ -24,7 +32,7 @@ function createProject(files: Readonly<Record<string, string | Uint8Array>>): {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(dir, name), text);
   return {
     dir,
-    type: (name = "", ...args) => typeCommand(importCommand, [join(dir, name), ...args]),
+    type: (name = "", ...args) => typeCommand(importOffline, [join(dir, name), ...args]),
   };
 }
 
@@ -64,6 +72,13 @@ describe("sagong import", () => {
       expect(await type("other.yaml")).toEqual(clean);
     },
   );
+
+  it("gives a claim to each VOLUME of an image, and names an image that it cannot read", async () => {
+    const services = "{a: {image: db}, b: {image: private}, c: {image: db, x-ephemeral: true}}";
+    const { out, err } = await createProject({ "compose.yaml": `services: ${services}` }).type("");
+    expect(new Set(out.match(/\w--var-lib-db/g))).toEqual(new Set(["a--var-lib-db"]));
+    expect(err).toMatch(/VOLUME paths of private get no claims.*: access denied/);
+  });
 
   it("reports why it cannot read a file", async () => {
     const { dir, type } = createProject({

@@ -1,6 +1,8 @@
 /** `sagong import`: converts compose files and Marathon apps to Kubernetes manifests. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { isHostImage } from "@sagong/api/extensions";
+import { findImageVolumes } from "@sagong/apps/deploy";
 import {
   buildAll,
   diskFiles,
@@ -10,9 +12,11 @@ import {
   remarkLine,
   STDIN,
 } from "@sagong/apps/project";
+import { errorText, escapeLine } from "@sagong/base";
 import { readStream, replaceFile } from "@sagong/base/real";
 import { EXIT_FAILURE, EXIT_OK, type Io, printError } from "@sagong/base/terminal";
-import { ImportError, importFiles, type ManifestFile } from "@sagong/compose";
+import { ImportError, importFiles, type ManifestFile, type Workload } from "@sagong/compose";
+import { commandContext } from "@sagong/orchestrator/parts";
 import { createProgram, parseArguments } from "../command-line.ts";
 import { addOptions, collectUnsplit, switchOption } from "../session/kubectl-flags.ts";
 
@@ -25,7 +29,11 @@ interface ImportFlags {
   readonly profile?: readonly string[];
 }
 
-export async function importCommand(args: readonly string[], io: Io): Promise<number> {
+export async function importCommand(
+  args: readonly string[],
+  io: Io,
+  findVolumes: typeof findImageVolumes = findImageVolumes,
+): Promise<number> {
   const program = createProgram("sagong import", io)
     .description(
       "Convert compose files or Marathon apps to Kubernetes manifests. Settings without a counterpart are reported on standard error.",
@@ -64,14 +72,22 @@ export async function importCommand(args: readonly string[], io: Io): Promise<nu
   try {
     const paths = program.args;
     const stdin = paths.includes(STDIN) ? await readAll(io) : undefined;
-    const { files, remarks, workloads } = importFiles({
-      paths,
-      files: diskFiles(stdin),
-      environment: io.env,
-      envFiles: flags.envFile,
-      projectName: flags.projectName,
-      profiles: flags.profile ?? [],
-    });
+    const convert = (imageVolumes: (image: string) => readonly string[]) =>
+      importFiles({
+        imageVolumes,
+        paths,
+        files: diskFiles(stdin),
+        environment: io.env,
+        envFiles: flags.envFile,
+        projectName: flags.projectName,
+        profiles: flags.profile ?? [],
+      });
+    const images = new Set<string>();
+    const { workloads } = convert((image) => (images.add(image), []));
+    const built = flags.build ? await buildAll(workloads, io) : EXIT_OK;
+    if (built !== EXIT_OK) return built;
+    const volumes = await readImages(images, workloads, { io, findVolumes });
+    const { files, remarks } = convert((image) => volumes.get(image) ?? []);
     const hasBuilds = remarks.some(({ isBuild }) => isBuild);
     const open = remarks.filter(({ isBuild }) => !flags.build || !isBuild);
     for (const remark of open) io.err(`${remarkLine(remark)}\n`);
@@ -84,8 +100,6 @@ export async function importCommand(args: readonly string[], io: Io): Promise<nu
     const [refusal] = await findApplyErrors(printed.flatMap(({ objects }) => objects));
     if (refusal !== undefined)
       throw new ImportError(`Kubernetes would refuse the result: ${refusal}`);
-    const built = flags.build ? await buildAll(workloads, io) : EXIT_OK;
-    if (built !== EXIT_OK) return built;
     if (flags.output === undefined) io.out(printed.map(manifestText).filter(Boolean).join("---\n"));
     else writeFolder(flags.output, printed, io);
     return EXIT_OK;
@@ -94,6 +108,29 @@ export async function importCommand(args: readonly string[], io: Io): Promise<nu
     printError(io, `error: ${error.message}`);
     return EXIT_FAILURE;
   }
+}
+
+/** Returns the `VOLUME` paths by image. An image may not exist yet, so a failure is only a warning. */
+async function readImages(
+  images: ReadonlySet<string>,
+  workloads: readonly Workload[],
+  { io, findVolumes }: { readonly io: Io; readonly findVolumes: typeof findImageVolumes },
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const read = async (name: string): Promise<readonly string[]> => {
+    if (isHostImage(name)) return [];
+    const isBuilt = workloads.some(({ build, container }) => build && container.image === name);
+    try {
+      return await findVolumes(name, isBuilt, commandContext(io));
+    } catch (error) {
+      io.signal.throwIfAborted();
+      const warning = `the VOLUME paths of ${name} get no claims, because the image cannot be read: ${errorText(error)}`;
+      io.err(`Warning: ${escapeLine(warning)}\n`);
+      return [];
+    }
+  };
+  return new Map(
+    await Promise.all([...images].map(async (name) => [name, await read(name)] as const)),
+  );
 }
 
 const MAX_STDIN_BYTES = 8 * 1024 * 1024;

@@ -35,16 +35,18 @@ import { reportUnsupportedFields } from "./unsupported-fields.ts";
 export interface ComposeOptions extends ComposeInput {
   readonly live?: LiveSettings | undefined;
   readonly production?: ProductionSettings | undefined;
+  readonly imageVolumes?: ComposeContext["imageVolumes"];
 }
 
 export function readCompose(project: ComposeProject, choice: ComposeOptions): readonly Workload[] {
-  const { files, remarks, live, production } = choice;
+  const { files, remarks, live, production, imageVolumes } = choice;
   const context: ComposeContext = {
     project,
     files,
     remarks,
     live,
     production,
+    imageVolumes,
     configMaps: new ObjectNames(),
     secrets: new ObjectNames(),
     claims: new ObjectNames(),

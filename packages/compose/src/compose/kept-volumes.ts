@@ -1,24 +1,30 @@
 /** Decides which folders without a named volume are claims. Pure. */
 import { dataKey } from "../source/data-files.ts";
 import { Fields } from "../source/fields.ts";
+import { ImportError } from "../source/import-error.ts";
 import { dnsLabel } from "../source/object-names.ts";
 import type { Mount, Workload } from "../workload.ts";
 import { entriesOf } from "./canonical-service.ts";
 import type { ComposeContext } from "./compose-context.ts";
 import { CLAIM_SIZE } from "./project-volumes.ts";
 
-/** Gives the workload a claim for each of its `keptPaths`. An import keeps the volumes that it lists. */
+/** Gives the workload a claim for each of its `keptPaths`. An import keeps all anonymous volumes. */
 export function withKeptVolumes(
   workload: Workload,
   service: Fields,
-  { production, live, claims }: ComposeContext,
+  { production, live, claims, imageVolumes }: ComposeContext,
 ): Workload {
-  const { name, mounts } = workload;
-  const isImported = !production && !live && workload.runs === "always";
-  const paths =
-    isImported && !service.flag("x-ephemeral")
-      ? mounts.filter(isAnonymous).map(({ path }) => path)
-      : (production?.keptPaths?.get(name) ?? []);
+  const { name, mounts, container, runs, replicas = 1 } = workload;
+  const isImported = !production && !live && !service.flag("x-ephemeral");
+  const targets = entriesOf(service, "volumes").flatMap((one) => one.text("target") ?? []);
+  const paths = isImported
+    ? anonymousPaths(mounts, targets, imageVolumes?.(container.image ?? "") ?? [])
+    : (production?.keptPaths?.get(name) ?? []);
+  if (isImported && runs === "on-every-node" && paths.length > 0)
+    throw new ImportError(
+      `${workload.path} is global, and Kubernetes has no claim per node for its anonymous volume ${paths.join(", ")}. To keep the files, mount a path of the nodes there. To discard them with each pod, add x-ephemeral: true to the service`,
+    );
+  const isPerPod = isImported && replicas > 1;
   const kept = paths.map((path): Mount => {
     // The claim of a named volume never has two dashes in a row.
     const claim = claims.take(`${name}--${dnsLabel(path, "root")}`, `${name} ${path}`);
@@ -28,11 +34,30 @@ export function withKeptVolumes(
         isReadOnly: false,
         copiesImage: true,
       }),
-      storage: { kind: "claim", name: claim, size: CLAIM_SIZE, isExternal: false },
+      storage: { kind: "claim", name: claim, size: CLAIM_SIZE, isExternal: false, isPerPod },
     };
   });
   return { ...workload, mounts: [...mounts.filter(({ path }) => !paths.includes(path)), ...kept] };
 }
+
+/**
+ * Returns the listed anonymous volumes, and the image's `declared` ones. A `VOLUME` below a mount, or
+ * below one of the service's other `targets`, keeps its data in that mount, as in `sagong dev`.
+ */
+export function anonymousPaths(
+  mounts: readonly Mount[],
+  targets: readonly string[],
+  declared: readonly string[],
+): readonly string[] {
+  const covered = [...mounts.map(({ path }) => path), ...targets].map(withSlash);
+  const own = [...new Set(declared.map(withSlash))].filter(
+    (path) => path !== "/" && !covered.some((one) => path.startsWith(one)),
+  );
+  const listed = mounts.filter(isAnonymous).map(({ path }) => path);
+  return [...listed, ...own.map((path) => path.slice(0, -1)).toSorted()];
+}
+
+const withSlash = (path: string): string => `/${path}/`.replaceAll(/\/(?:\.?\/)+/g, "/");
 
 function isAnonymous({ storage }: Mount): boolean {
   const { emptyDir } = storage.kind === "direct" ? storage.volume : {};

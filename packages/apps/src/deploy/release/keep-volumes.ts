@@ -10,7 +10,7 @@ import { posix } from "node:path";
 import type { KubeObject } from "@sagong/api";
 import type { Volume } from "@sagong/api/gen/core-v1";
 import { CommandError } from "@sagong/client/session";
-import type { Workload } from "@sagong/compose";
+import { anonymousPaths, type Workload } from "@sagong/compose";
 import { podTemplateOf } from "../../project/object-kinds.ts";
 import type { Release, ReleaseContent } from "./release.ts";
 import { renderRelease, templateDigestOf } from "./render-release.ts";
@@ -38,12 +38,16 @@ export function planVolumes(
   const keptPaths = new Map<string, readonly string[]>();
   const frozen = new Map<string, string>();
   for (const workload of workloads.filter(keepsVolumes)) {
-    const { name, path: at, container, production } = workload;
+    const { name, path: at, container, mounts, production } = workload;
     const pod = podTemplateOf(findWorkload(live?.objects ?? [], name) ?? { metadata: {} })?.spec;
     const [running] = pod?.containers ?? [];
     const declared = images[container.image ?? ""]?.volumes;
     const declaredBefore = live?.images[running?.image ?? ""]?.volumes ?? declared;
-    const paths = anonymousPaths(workload, declared ?? declaredBefore ?? []);
+    const paths = anonymousPaths(
+      mounts,
+      production?.volumeTargets ?? [],
+      declared ?? declaredBefore ?? [],
+    );
     const mountedBefore = running?.volumeMounts?.toSorted(
       (a, b) => b.mountPath.length - a.mountPath.length,
     );
@@ -83,21 +87,6 @@ export function checkFrozen({ frozen }: VolumePlan, release: Release, current: R
     .filter(([name]) => digestIn(release, name) !== digestIn(current, name))
     .map(([, refusal]) => refusal);
   if (refusals.length > 0) throw new CommandError(refusals.join("\n"));
-}
-
-/** A `VOLUME` below a mount keeps its data in that mount, as in `sagong dev`. */
-function anonymousPaths(
-  { mounts, production }: Workload,
-  declared: readonly string[],
-): readonly string[] {
-  const listed = mounts.filter(
-    ({ storage }) => storage.kind === "direct" && isAnonymous(storage.volume),
-  );
-  const covered = [...mounts.map(({ path }) => path), ...(production?.volumeTargets ?? [])];
-  const own = [...new Set(declared.map(withSlash))].filter(
-    (path) => path !== "/" && !covered.some((one) => isWithin(path, one)),
-  );
-  return [...listed.map(({ path }) => path), ...own.map((path) => path.slice(0, -1)).toSorted()];
 }
 
 function findWorkload(objects: readonly KubeObject[], name: string): KubeObject | undefined {

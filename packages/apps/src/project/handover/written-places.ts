@@ -1,5 +1,6 @@
 /** Finds the storage that a workload writes to, and that outlasts its pods. Pure. */
 import type { KubeObject } from "@sagong/api";
+import { ANONYMOUS_VOLUMES } from "@sagong/api/extensions";
 import type { Volume, VolumeMount } from "@sagong/api/gen/core-v1";
 import { podTemplateOf, templateClaimNames } from "../object-kinds.ts";
 
@@ -8,7 +9,8 @@ import { podTemplateOf, templateClaimNames } from "../object-kinds.ts";
  * contains it. Folders of different nodes count as one, because a new pod may get any node.
  */
 export function writtenPlaces(object: KubeObject): readonly string[] {
-  const { initContainers = [], containers = [], volumes = [] } = podTemplateOf(object)?.spec ?? {};
+  const { metadata, spec } = podTemplateOf(object) ?? {};
+  const { initContainers = [], containers = [], volumes = [] } = spec ?? {};
   const { namespace = "" } = object.metadata;
   const mounts = [...initContainers, ...containers].flatMap(
     (one): readonly Partial<VolumeMount>[] => [
@@ -16,6 +18,8 @@ export function writtenPlaces(object: KubeObject): readonly string[] {
       ...(one.volumeDevices ?? []),
     ],
   );
+  const anonymous = metadata?.annotations?.[ANONYMOUS_VOLUMES];
+  if (anonymous !== undefined) mounts.push({ name: anonymous });
   const mounted = mounts.flatMap(({ name, readOnly, subPath = "" }) => {
     const volume = volumes.find((one) => one.name === name);
     const root = volume && !readOnly ? rootOf(volume, namespace) : undefined;

@@ -28,7 +28,7 @@ export async function containerMounts(
 ): Promise<readonly Mount[]> {
   const { name, volumeMounts = [] } = container;
   const filled = new Set(filledPaths);
-  const folder = context.isIsolated ? config?.anonymousVolumesFolder : undefined;
+  const folder = config?.anonymousVolumesFolder;
   const mounts: Mount[] = [];
   for (const [i, mount] of volumeMounts.entries()) {
     const volume = volumeOf(context, mount.name);
