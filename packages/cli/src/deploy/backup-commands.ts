@@ -67,12 +67,17 @@ export const backupNowCommand: Command = (args, io) => {
     )
     .argument(...VOLUMES)
     .addHelpText("after", "\nExamples:\n  sagong backup now\n  sagong backup now uploads");
+  const saved = new Set<string>();
   return forEachVolume({ program, args, io }, chooseVolumes, async (session, app, volume) => {
     const { claimName: claim } = volume;
+    if (saved.has(claim)) return;
     const node = liveNodeOf(app, volume);
     const { namespace } = session;
-    const { detail } = await askNode(session, node, { action: "save", namespace, claim });
-    io.out(`${claim}: ${escapeLine(detail)}\n`);
+    const { detail, others } = await askNode(session, node, { action: "save", namespace, claim });
+    for (const [name, text] of Object.entries({ [claim]: detail, ...others })) {
+      saved.add(name);
+      io.out(`${escapeLine(`${name}: ${text}`)}\n`);
+    }
   });
 };
 

@@ -42,7 +42,8 @@ export interface BackupSnapshot {
 }
 
 export interface BackupResults {
-  readonly save: { readonly detail: string };
+  /** `others` has the details of the claims that were saved together with this one. */
+  readonly save: { readonly detail: string; readonly others?: Readonly<Record<string, string>> };
   /** The oldest snapshot comes first. */
   readonly list: { readonly snapshots: readonly BackupSnapshot[] };
   readonly stage: { readonly path: string };

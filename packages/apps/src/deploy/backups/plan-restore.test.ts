@@ -113,3 +113,17 @@ it("chooseSnapshot() prefers the claim's own last backup, and its dump", () => {
   );
   expect(() => chooseSnapshot(data, [], {})).toThrow("a finds no backup of data-db-0");
 });
+
+it("restoreWarnings() says when backups may be from different moments", () => {
+  const app = appOn([node("a"), node("c")]);
+  const warn = (names: readonly string[], stepMs: number) => {
+    const restores = placeVolumes(app, chooseVolumes(app, names), undefined).map((volume, at) => {
+      const snapshot = { id: "1", atMs: at * stepMs, node: "a", hasDump: false, folder: "" };
+      return chooseSnapshot(volume, [{ ...snapshot, claimUid: volume.claim.metadata.uid }], {});
+    });
+    return restoreWarnings(app, restores).filter((line) => line.includes("different moments"));
+  };
+  expect(warn(["data", "logs"], 1_000)).toEqual([]);
+  expect(warn(["data", "logs"], 86_400_000)).toEqual([expect.stringContaining("24h apart")]);
+  expect(warn(["data", "uploads"], 0)).toHaveLength(1);
+});

@@ -1,7 +1,7 @@
 /** Chooses the server and the snapshot for each restored volume. Pure. */
 import { tolerates } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
-import { timeText } from "@sagong/api/meta";
+import { humanDuration, timeText } from "@sagong/api/meta";
 import { matchesTerm } from "@sagong/api/selectors";
 import {
   hasEnded,
@@ -25,6 +25,9 @@ export interface VolumeRestore extends PlacedVolume {
   /** The last snapshot of another claim with this name, such as that of a lost cluster. */
   readonly other: BackupSnapshot | undefined;
 }
+
+/** Backups that began further apart may be from two runs. A retry comes later than this. */
+const ONE_RUN_MS = 20_000;
 
 /** Volumes that share a pod must be on one node. Throws `CommandError`. */
 export function placeVolumes<T extends ClaimPlace>(
@@ -126,7 +129,22 @@ export function restoreWarnings(
   const lost = podsUsing(app.pods, claims)
     .filter(({ metadata }) => !metadata.ownerReferences?.length)
     .map(({ metadata }) => `Pod ${metadata.name} is deleted, and no controller creates it again.`);
-  return [...choices, ...lost];
+  return [...choices, ...describeMoments(restores), ...lost];
+}
+
+/** A node saves the files of one pod as one moment, unless one of its volumes has failed. */
+export function describeMoments(
+  restores: readonly Pick<VolumeRestore, "part" | "pod" | "snapshot">[],
+): readonly string[] {
+  const times = restores.map(({ snapshot }) => snapshot.atMs);
+  const spreadMs = Math.max(...times) - Math.min(...times);
+  const isOnePod = restores.every(
+    ({ part, pod }) => part === "files" && pod && pod === restores[0]?.pod,
+  );
+  if (restores.length < 2 || (isOnePod && spreadMs < ONE_RUN_MS)) return [];
+  return [
+    `These backups began up to ${humanDuration(spreadMs)} apart, so their data may be from different moments.`,
+  ];
 }
 
 /** The pods that use one of the claims and have not ended. */

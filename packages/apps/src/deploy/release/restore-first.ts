@@ -31,7 +31,7 @@ import { podTemplateOf } from "../../project/object-kinds.ts";
 import { targetOf } from "../../project/plan-project.ts";
 import { homeOf } from "../backups/app-volumes.ts";
 import { askNode, readAppState } from "../backups/node-requests.ts";
-import { acceptsPod, refuseOpenPorts } from "../backups/plan-restore.ts";
+import { acceptsPod, describeMoments, refuseOpenPorts } from "../backups/plan-restore.ts";
 import { poll } from "../backups/restore-volumes.ts";
 import { RELEASE_WRITER } from "./cluster-objects.ts";
 
@@ -59,7 +59,7 @@ export async function planFirstRestores(
   const planned = listPlannedClaims(objects);
   const start = planned.length > 0 ? await readStartTime(session, isFirst) : undefined;
   if (start === undefined) return [];
-  const { items: claims } = await calls.list(CLAIMS, { namespace });
+  const claims: readonly PersistentVolumeClaim[] = (await calls.list(CLAIMS, { namespace })).items;
   const unbound = planned.filter(({ claimName }) =>
     claims.every(({ metadata, spec }) => metadata.name !== claimName || !spec?.volumeName),
   );
@@ -118,10 +118,11 @@ async function readStartTime({ calls }: Session, isFirst: boolean): Promise<stri
 }
 
 export function describeFirstRestores(restores: readonly FirstRestore[]): readonly string[] {
-  return restores.map(
+  const lines = restores.map(
     (one) =>
       `Before the app starts, ${one.claimName} gets the ${partOf(one)} of backup ${one.snapshot.id} from ${timeText(one.snapshot.atMs)}, on ${one.node}. To start empty, add --no-restore`,
   );
+  return [...lines, ...describeMoments(restores.map((one) => ({ ...one, part: partOf(one) })))];
 }
 
 /** A claim is bound only to complete data, so an interrupted restore is planned again. */

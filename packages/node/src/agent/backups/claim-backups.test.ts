@@ -9,6 +9,7 @@ import { silentLogger, VirtualClock } from "@sagong/base";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { ClaimBackups, type ClaimBackupsDependencies } from "./claim-backups.ts";
 import { ClaimRepository } from "./claim-repository.ts";
+import { type ClaimUser, withOneMoment } from "./save-volume.ts";
 import { VolumeBackups, type VolumeBackupsDependencies } from "./volume-backups.ts";
 
 const KEY = { namespace: "shop", name: "data" };
@@ -68,23 +69,31 @@ function openBackups(boundUid: string) {
     listWriters: () => [],
   };
   // These claims have no hooks, so the other dependencies are not used.
-  const backups = new ClaimBackups(KEY, dependencies as unknown as ClaimBackupsDependencies);
-  return { backups, repository, clock };
+  const typed = dependencies as unknown as ClaimBackupsDependencies;
+  const backups = new ClaimBackups(KEY, typed);
+  const step = async (isForced: boolean, user: ClaimUser = USER): Promise<void> => {
+    const [result] = await withOneMoment(
+      [(joinMoment) => backups.step(user, { isForced, nowMs: clock.wallMs(), joinMoment })],
+      typed,
+    );
+    if (result?.status === "rejected") throw result.reason;
+  };
+  return { backups, step, repository, clock };
 }
 
 it("a claim that only names the volume of another claim gets no backup of it", async () => {
-  const { backups, repository } = openBackups("other");
-  await expect(backups.step(USER, { isForced: true })).rejects.toThrow("has no volume");
+  const { step, repository } = openBackups("other");
+  await expect(step(true)).rejects.toThrow("has no volume");
   expect(repository.save).not.toHaveBeenCalled();
 });
 
 it.each([true, false])(
   "missing files get no backup and no retention, forced: %s",
   async (isForced) => {
-    const { backups, repository, clock } = openBackups("own");
+    const { backups, step, repository, clock } = openBackups("own");
     rmSync(join(dataDir, "volumes", "pvc-1"), { recursive: true });
     clock.advance(DAY_MS);
-    await backups.step(USER, { isForced });
+    await step(isForced);
     expect(backups.state).toMatchObject({ reason: "FilesMissing" });
     expect(repository.save).not.toHaveBeenCalled();
     expect(repository.removeOldSnapshots).not.toHaveBeenCalled();
@@ -92,10 +101,10 @@ it.each([true, false])(
 );
 
 it.each([0, DAY_MS])("a backup by hand after %i ms removes nothing", async (ageMs) => {
-  const { backups, repository, clock } = openBackups("own");
+  const { step, repository, clock } = openBackups("own");
   clock.advance(ageMs);
-  await backups.step(USER, { isForced: true });
-  await backups.step(USER, { isForced: false });
+  await step(true);
+  await step(false);
   expect(repository.save.mock.calls).toMatchObject([["pvc-1", { isScheduled: false }]]);
   expect(repository.removeOldSnapshots).not.toHaveBeenCalled();
 });
@@ -103,27 +112,27 @@ it.each([0, DAY_MS])("a backup by hand after %i ms removes nothing", async (ageM
 it.each([true, false])(
   "a retry keeps isScheduled: %s of the failed backup",
   async (isScheduled) => {
-    const { backups, repository, clock } = openBackups("own");
+    const { backups, step, repository, clock } = openBackups("own");
     repository.save.mockRejectedValueOnce(new Error("cannot write"));
     clock.advance(isScheduled ? DAY_MS : 0);
-    await backups.step(USER, { isForced: !isScheduled });
+    await step(!isScheduled);
     expect(backups.state?.savedAtMs).toBeUndefined();
     expect(repository.removeOldSnapshots).not.toHaveBeenCalled();
     clock.advance(60_000);
-    await backups.step(USER, { isForced: false });
+    await step(false);
     expect(repository.save.mock.calls[1]).toMatchObject(["pvc-1", { isScheduled }]);
     expect(repository.removeOldSnapshots).toHaveBeenCalledTimes(isScheduled ? 1 : 0);
   },
 );
 
 it("files that change without a pause give no backup, and no early retry", async () => {
-  const { backups, repository, clock } = openBackups("own");
+  const { backups, step, repository, clock } = openBackups("own");
   repository.save.mockImplementation(async () => {
     const [file, later] = [join(dataDir, "volumes", "pvc-1", "rows"), Date.now() + 20];
     await vi.waitUntil(() => (writeFileSync(file, "1"), Date.now() > later));
     return "4bba301e";
   });
-  await backups.step({ claimName: "data", secretName: "keys" }, { isForced: true });
+  await step(true, { claimName: "data", secretName: "keys" });
   expect(backups.state).toMatchObject({
     reason: "BackupFailed",
     detail: expect.stringContaining("cannot pause"),
@@ -132,13 +141,13 @@ it("files that change without a pause give no backup, and no early retry", async
 });
 
 it("a failed retention is retried without new backups, which would push out the old ones", async () => {
-  const { backups, repository, clock } = openBackups("own");
+  const { backups, step, repository, clock } = openBackups("own");
   repository.removeOldSnapshots.mockRejectedValueOnce(new Error("cannot prune"));
   clock.advance(DAY_MS);
-  await backups.step(USER, { isForced: false });
+  await step(false);
   expect(backups.state).toMatchObject({ reason: "BackupFailed", detail: "cannot prune" });
   clock.advance(60_000);
-  await backups.step(USER, { isForced: false });
+  await step(false);
   expect(backups.state).toMatchObject({ reason: "Saved", detail: "saved as 4bba301e in /backups" });
   expect(repository.save).toHaveBeenCalledTimes(1);
   expect(repository.removeOldSnapshots).toHaveBeenCalledTimes(2);

@@ -46,6 +46,7 @@ import { runHook } from "./run-hook.ts";
 import {
   BusyVolumeError,
   type ClaimUser,
+  type JoinMoment,
   type SaveDependencies,
   saveVolume,
 } from "./save-volume.ts";
@@ -60,6 +61,14 @@ export interface ClaimBackupsDependencies extends SaveDependencies {
   readonly onDumpLoaded: (pod: Pod) => void;
 }
 
+/** A step that the claims of a pod take together. */
+export interface StepOptions {
+  readonly isForced: boolean;
+  /** The same for all claims, so that they agree on what is due. */
+  readonly nowMs: number;
+  readonly joinMoment: JoinMoment;
+}
+
 interface Observation {
   readonly user: ClaimUser;
   readonly claim: Stored<PersistentVolumeClaim>;
@@ -70,6 +79,8 @@ interface Observation {
 
 const SAVE_RETRY: BackoffPolicy = { firstMs: 30_000, maxMs: 1_800_000 };
 const BUSY_RETRY_MS = 6 * 3_600_000;
+/** Claims that have failed together are retried together, although their times differ a little. */
+const EARLY_RETRY_MS = 5_000;
 /** A new database needs some seconds before it accepts a dump. */
 const LOAD_RETRY: BackoffPolicy = { firstMs: 1_000, maxMs: 60_000 };
 
@@ -106,7 +117,8 @@ export class ClaimBackups {
   }
 
   /** Does what is due. A failed backup is in `state`; only errors of the API reject. */
-  async step(user: ClaimUser, { isForced }: { readonly isForced: boolean }): Promise<void> {
+  async step(user: ClaimUser, options: StepOptions): Promise<void> {
+    const { isForced, nowMs } = options;
     const { clock, signal, events } = this.#dependencies;
     const found = await this.#observe(user);
     if (!found && isForced) throw new Error(`the claim ${this.#key.name} has no volume`);
@@ -122,9 +134,10 @@ export class ClaimBackups {
       this.#state = { ...this.#state, reason: "Scheduled", detail: "the volume is in use again" };
     const isLoading = folder !== undefined && existsSync(pendingDumpPath(folder));
     if (isLoading && isForced) throw new Error("the restored dump is not loaded yet");
-    if (!isForced && clock.wallMs() < this.#retryAtMs) return this.#report();
+    if (!isForced && nowMs + (isLoading ? 0 : EARLY_RETRY_MS) < this.#retryAtMs)
+      return this.#report();
     try {
-      await (isLoading ? this.#load(user, folder) : this.#saveIfDue(found, isForced));
+      await (isLoading ? this.#load(user, folder) : this.#saveIfDue(found, options));
       this.#failures = 0;
       this.#retryAtMs = 0;
     } catch (error) {
@@ -182,7 +195,10 @@ export class ClaimBackups {
     this.#dependencies.onDumpLoaded(pod);
   }
 
-  async #saveIfDue({ user, claim, folder, secret }: Observation, isForced: boolean): Promise<void> {
+  async #saveIfDue(
+    { user, claim, folder, secret }: Observation,
+    { isForced, nowMs, joinMoment }: StepOptions,
+  ): Promise<void> {
     const { clock, openRepository } = this.#dependencies;
     if (user.secretName === RESTORE_ONLY) return;
     if (folder === undefined)
@@ -206,7 +222,7 @@ export class ClaimBackups {
     const warning = repository.isOnDiskOf(folder) ? ", on the same disk as the volume" : "";
     // If only the retention has failed, the backup exists and is not repeated.
     const hasFailed = this.#state.reason === "BackupFailed" && !this.#beforeRetention;
-    const isScheduled = !isForced && dueAtMs !== undefined && clock.wallMs() >= dueAtMs;
+    const isScheduled = !isForced && dueAtMs !== undefined && nowMs >= dueAtMs;
     const isDue = hasFailed || isScheduled;
     const shouldSave =
       isForced || (isDue && (!user.dump || (user.pod && areContainersReady(user.pod))));
@@ -215,7 +231,7 @@ export class ClaimBackups {
     this.#isRepositoryChecked = true;
     if (shouldSave) {
       this.#beforeRetention = undefined;
-      const volume = { user, claimUid, folder, isScheduled };
+      const volume = { user, claimUid, folder, isScheduled, joinMoment };
       const id = await saveVolume(repository, volume, this.#dependencies);
       const savedAtMs = clock.wallMs();
       const detail = `saved as ${id} in ${repository.address}${warning}`;

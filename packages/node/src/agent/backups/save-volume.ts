@@ -4,6 +4,7 @@
  * B10 The files of a backup are from one moment, as after a power cut, unless a restore reads the dump
  *     or the user has declined this. A snapshot is a hidden draft until it is known that no file changed
  *     while restic read them. If one did, restic reads the changes again while the writers are paused.
+ * B11 Volumes that are saved together have the same moment.
  */
 import { rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -30,6 +31,17 @@ export interface SavedVolume {
   readonly claimUid: string;
   readonly folder: string;
   readonly isScheduled: boolean;
+  readonly joinMoment: JoinMoment;
+}
+
+/** Resolves with the id of the volume's draft. */
+export type JoinMoment = (part: MomentPart) => Promise<string>;
+
+interface MomentPart extends Pick<SaveDependencies, "listWriters"> {
+  readonly repository: Repository;
+  readonly folder: string;
+  readonly snapshot: NewSnapshot;
+  readonly pauseMs: number | undefined;
 }
 
 export interface SaveDependencies extends HookDependencies {
@@ -56,7 +68,7 @@ const SCAN_TIMEOUT_MS = 600_000;
 /** Returns the id of the new snapshot. */
 export async function saveVolume(
   repository: Repository,
-  { user: { pod, dump, restore }, claimUid, folder, isScheduled }: SavedVolume,
+  { user: { pod, dump, restore }, claimUid, folder, isScheduled, joinMoment }: SavedVolume,
   dependencies: SaveDependencies,
 ): Promise<string> {
   const file = folder + DUMP_SUFFIX;
@@ -74,7 +86,8 @@ export async function saveVolume(
     if (pauseMs === false || (hasDump && restore !== undefined))
       return await repository.save(basename(folder), snapshot);
     await repository.removeDrafts();
-    const draft = await saveMoment(repository, { folder, snapshot, pauseMs }, dependencies);
+    const { listWriters } = dependencies;
+    const draft = await joinMoment({ repository, folder, snapshot, pauseMs, listWriters });
     const id = await repository.publishDraft(draft);
     await repository.removeDrafts();
     return id;
@@ -83,55 +96,96 @@ export async function saveVolume(
   }
 }
 
-/** Returns the id of a draft whose files are from one moment. */
-async function saveMoment(
-  repository: Repository,
-  {
-    folder,
-    snapshot,
-    pauseMs,
-  }: {
-    readonly folder: string;
-    readonly snapshot: NewSnapshot;
-    readonly pauseMs: number | undefined;
-  },
-  { clock, listWriters, runtime, signal }: SaveDependencies,
-): Promise<string> {
-  const mark = join(dirname(folder), `${SCRATCH_PREFIX}start-${basename(folder)}`);
-  const saveUnchanged = async (pause?: AbortSignal) => {
-    writeFileSync(mark, "start");
-    try {
-      // A write to a mapped page changes the file's time only if the page is clean.
-      if (IS_LINUX && !pause) await runTool("sync", ["--file-system", folder], "", SCAN_TIMEOUT_MS);
-      const id = await repository.save(basename(folder), { ...snapshot, isDraft: true }, pause);
-      return (await hasChanged(folder, mark)) ? undefined : id;
-    } finally {
-      rmSync(mark, { force: true });
-    }
-  };
-  const quiet = await saveUnchanged();
-  if (quiet !== undefined) return quiet;
-  const writers = listWriters();
-  const ms = pauseMs ?? Math.min(PAUSE_MS, ...writers.flatMap(livenessAllowancesMs));
-  const pause = await pausePods(writers, runtime);
-  const deadline = startDeadline(clock, { ms, signal });
-  const resume = async (): Promise<void> => pause?.[Symbol.asyncDispose]();
-  deadline.signal.addEventListener("abort", () => void resume());
-  try {
-    // After the deadline, the scan finds the writes of the resumed pods.
-    const id = await saveUnchanged(deadline.signal);
-    if (id !== undefined) return id;
-  } catch (error) {
-    if (!deadline.signal.aborted) throw error;
-  } finally {
-    deadline.cancel();
-    await resume();
-  }
-  throw new BusyVolumeError(
-    deadline.signal.aborted
-      ? `a pause of ${ms / 1_000} s is too short`
-      : "this node cannot pause their writer",
+/**
+ * Runs the tasks side by side. The volumes that they save get one moment. It begins when each task
+ * has brought its volume or has ended, so it follows all dumps.
+ */
+export function withOneMoment<T>(
+  tasks: readonly ((join: JoinMoment) => Promise<T>)[],
+  dependencies: HookDependencies,
+): Promise<readonly PromiseSettledResult<T>[]> {
+  const parts: MomentPart[] = [];
+  const arrivals = tasks.map(() => Promise.withResolvers<void>());
+  const drafts = Promise.all(arrivals.map(({ promise }) => promise)).then(() =>
+    saveMoment(parts, dependencies),
   );
+  return Promise.allSettled(
+    tasks.map((task, at) => {
+      const arrive = arrivals[at]?.resolve;
+      return task(async (part) => {
+        parts.push(part);
+        arrive?.();
+        const draft = (await drafts).get(part);
+        if (typeof draft !== "string") throw draft;
+        return draft;
+      }).finally(arrive);
+    }),
+  );
+}
+
+/** Returns the draft of each volume, or its error. A failed volume does not keep the others from their backups. */
+async function saveMoment(
+  parts: readonly MomentPart[],
+  { clock, runtime, signal }: HookDependencies,
+): Promise<ReadonlyMap<MomentPart, string | Error | undefined>> {
+  const drafts = new Map<MomentPart, string | Error | undefined>();
+  const [first] = parts;
+  if (!first) return drafts;
+  const saveAll = (save: (part: MomentPart) => Promise<string | Error | undefined>) =>
+    Promise.all(parts.map(async (part) => drafts.set(part, await save(part).catch(toError))));
+  using start = writeMark(first.folder, "start");
+  await saveAll((part) => saveUnchanged(part, start.path));
+  if (!drafts.values().toArray().includes(undefined)) return drafts;
+  const writers = [...new Set(parts.flatMap(({ listWriters }) => listWriters()))];
+  const named = parts.flatMap(({ pauseMs }) => pauseMs ?? []);
+  const ms = Math.min(
+    ...(named.length > 0 ? named : [PAUSE_MS, ...writers.flatMap(livenessAllowancesMs)]),
+  );
+  await using pause = await pausePods(writers, runtime);
+  using paused = writeMark(first.folder, "pause");
+  const deadline = startDeadline(clock, { ms, signal });
+  deadline.signal.addEventListener("abort", () => void pause?.[Symbol.asyncDispose]());
+  await saveAll(async (part) => {
+    const draft = drafts.get(part);
+    if (draft instanceof Error || (draft && !(await hasChanged(part.folder, start.path))))
+      return draft;
+    try {
+      // After the deadline, the scan finds the writes of the resumed pods.
+      const id = await saveUnchanged(part, paused.path, deadline.signal);
+      if (id !== undefined) return id;
+    } catch (error) {
+      if (!deadline.signal.aborted) throw error;
+    }
+    return new BusyVolumeError(
+      deadline.signal.aborted
+        ? `a pause of ${ms / 1_000} s is too short`
+        : "this node cannot pause their writer",
+    );
+  });
+  deadline.cancel();
+  return drafts;
+}
+
+/** Returns a draft with the files as they were at the time of the mark. Undefined if they have changed. */
+async function saveUnchanged(
+  { repository, folder, snapshot }: MomentPart,
+  mark: string,
+  pause?: AbortSignal,
+): Promise<string | undefined> {
+  // A write to a mapped page changes the file's time only if the page is clean.
+  if (IS_LINUX && !pause) await runTool("sync", ["--file-system", folder], "", SCAN_TIMEOUT_MS);
+  const id = await repository.save(basename(folder), { ...snapshot, isDraft: true }, pause);
+  return (await hasChanged(folder, mark)) ? undefined : id;
+}
+
+function writeMark(folder: string, name: string): Disposable & { readonly path: string } {
+  const path = join(dirname(folder), `${SCRATCH_PREFIX}${name}-${basename(folder)}`);
+  writeFileSync(path, name);
+  return { path, [Symbol.dispose]: () => rmSync(path, { force: true }) };
+}
+
+function toError(error: unknown): Error {
+  return error instanceof Error ? error : new Error(errorText(error));
 }
 
 /** A new or deleted file changes its folder. */

@@ -150,48 +150,60 @@ describe.skipIf(!canRun)(title, { timeout: 90_000 }, () => {
     expect(kept.map(({ id }) => id)).toEqual(ids.toSpliced(2, 1));
   });
 
-  it("are from one moment beside a writer without hooks, which then continues", async () => {
-    const key = { ...KEY, name: "busy" };
+  it("of one pod are from one moment beside a writer without hooks, which then continues", async () => {
     const { spec } = await cluster.client.get(CLAIMS, KEY);
-    const claim = await cluster.client.create(CLAIMS, {
-      metadata: key,
-      spec: { ...spec, volumeName: undefined },
-    });
-    const busy = join(dirname(folder), `pvc-${claim.metadata.uid}`);
-    // At any moment, `a` is at most one step ahead of `z`. restic reads `m` between them.
-    const script = `cd data; head -c 50000000 /dev/urandom >m
-      while :; do echo >>a; echo >>z; sleep 0.01; done`;
-    const volumeMounts = [{ name: "data", mountPath: "/data" }];
     const conditions = [backupCondition({ reason: "BackupFailed", detail: "a retry is due" })];
-    await cluster.client.patch(
-      CLAIMS,
-      key,
-      { status: { conditions } },
-      { ...MERGE, subresource: "status" },
-    );
+    const names = ["busy", "other"];
+    const folders: string[] = [];
+    for (const name of names) {
+      const key = { ...KEY, name };
+      const claim = await cluster.client.create(CLAIMS, {
+        metadata: key,
+        spec: { ...spec, volumeName: undefined },
+      });
+      folders.push(join(dirname(folder), `pvc-${claim.metadata.uid}`));
+      await cluster.client.patch(
+        CLAIMS,
+        key,
+        { status: { conditions } },
+        { ...MERGE, subresource: "status" },
+      );
+    }
+    // At any moment, `a` is at most one step ahead of both files `z`. restic reads `m` between them.
+    const script = `head -c 50000000 /dev/urandom >busy/m
+      while :; do echo >>busy/a; echo >>busy/z; echo >>other/z; sleep 0.01; done`;
+    const volumeMounts = names.map((name) => ({ name, mountPath: `/${name}` }));
     await cluster.run(
       "busy",
       [{ name: "main", image: "none", command: ["sh", "-c", script], volumeMounts }],
-      {
-        volumes: [{ name: "data", persistentVolumeClaim: { claimName: key.name } }],
-      },
+      { volumes: names.map((name) => ({ name, persistentVolumeClaim: { claimName: name } })) },
     );
-    const sizeOf = (name: string): number => statSync(join(busy, name)).size;
-    await eventually(() => expect(sizeOf("z")).toBeGreaterThan(0));
+    const sizeOf = (...path: readonly string[]): number => statSync(join(...path)).size;
+    const [busy = ""] = folders;
+    await eventually(() => expect(sizeOf(busy, "z")).toBeGreaterThan(0));
     const metadata = { annotations: { [BACKUP]: KEY.name, [BACKUP_PAUSE]: "1m" } };
-    await cluster.client.patch(PODS, key, { metadata }, MERGE);
-    await expect
-      .poll(async () => backupStateOf(await cluster.client.get(CLAIMS, key)), { timeout: 80_000 })
-      .toMatchObject({ reason: "Saved" });
-    const size = sizeOf("z");
-    await eventually(() => expect(sizeOf("z")).toBeGreaterThan(size));
-    const repository = openRepository("right", undefined, key.name);
-    const snapshots = await repository.list();
-    expect(snapshots).toHaveLength(1);
-    const choice = { folder: busy, snapshot: snapshots[0]?.id ?? "", part: "files" } as const;
-    const { path } = await stageRestore(repository, choice);
-    const [a = 0, z = 0] = ["a", "z"].map((name) => statSync(join(path, "files", name)).size);
-    expect([0, 1]).toContain(a - z);
+    await cluster.client.patch(PODS, { ...KEY, name: "busy" }, { metadata }, MERGE);
+    const restored: string[] = [];
+    for (const [at, name] of names.entries()) {
+      await expect
+        .poll(async () => backupStateOf(await cluster.client.get(CLAIMS, { ...KEY, name })), {
+          timeout: 80_000,
+        })
+        .toMatchObject({ reason: "Saved" });
+      const repository = openRepository("right", undefined, name);
+      const snapshots = await repository.list();
+      expect(snapshots).toHaveLength(1);
+      const choice = {
+        folder: folders[at] ?? "",
+        snapshot: snapshots[0]?.id ?? "",
+        part: "files",
+      } as const;
+      restored.push(join((await stageRestore(repository, choice)).path, "files"));
+    }
+    const size = sizeOf(busy, "z");
+    await eventually(() => expect(sizeOf(busy, "z")).toBeGreaterThan(size));
+    for (const path of restored)
+      expect([0, 1]).toContain(sizeOf(restored[0] ?? "", "a") - sizeOf(path, "z"));
   });
 
   it("accept a new password beside the old one, only from someone who knows that", async () => {

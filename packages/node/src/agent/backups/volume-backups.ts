@@ -8,6 +8,7 @@ import { keyText } from "@sagong/api";
 import {
   allowedBackupFolders,
   type BackupSettings,
+  type BackupState,
   parseBackupSettings,
   savedClaimsOf,
   savedIdleClaim,
@@ -25,7 +26,7 @@ import { ClaimBackups, type ClaimBackupsDependencies } from "./claim-backups.ts"
 import { ClaimRepository, DUMP_SUFFIX } from "./claim-repository.ts";
 import { commitRestore, stageRestore, startEmpty } from "./restore-volume.ts";
 import { SCRATCH_PREFIX } from "./run-restic.ts";
-import type { ClaimUser } from "./save-volume.ts";
+import { type ClaimUser, type JoinMoment, withOneMoment } from "./save-volume.ts";
 
 export interface VolumeBackupsDependencies extends Pick<
   ClaimBackupsDependencies,
@@ -45,7 +46,7 @@ type ClaimKey = { readonly namespace: string; readonly name: string };
 const POLL_MS = 30_000;
 /** A backup that is due during a release waits this long for the next pod, and for its dump. */
 const NEXT_POD_MS = 300_000;
-/** Each claim of a pod has its own worker, so that a hanging hook delays no other claim. */
+/** Each pod has its own worker, so that a hanging hook delays no other pod. */
 const WORKERS = Number.POSITIVE_INFINITY;
 /** The most restic processes for backups at once. Queries and restores of a user never wait for them. */
 const RESTIC_RUNS_MAX = 16;
@@ -147,31 +148,72 @@ export class VolumeBackups {
     await this.#queue.close();
   }
 
+  /** The first of the linked claims leads them. */
   async #reconcile(text: string): Promise<void> {
-    const { key, backups } = this.#claims.get(text) ?? {};
-    if (!key || !backups) return;
+    const { key } = this.#claims.get(text) ?? {};
+    if (!key) return;
     this.#queue.addAfter(text, POLL_MS);
-    await this.#mutex.run(text, async () => {
-      const user = this.#userOf(key);
-      if (!user) this.#claims.delete(text);
-      else if (user.pod || !this.#isBetweenPods(text))
-        await backups.step(user, { isForced: false });
-    });
-    const waitMs = (backups.nextAtMs ?? 0) - this.#dependencies.clock.wallMs();
-    this.#queue.addAfter(text, waitMs > 0 ? Math.min(waitMs, POLL_MS) : POLL_MS);
+    const keys = this.#linkedClaims(key);
+    const [leader = key] = keys;
+    this.#backupsOf(leader);
+    if (leader.name !== key.name) return this.#queue.add(keyText(leader));
+    for (const step of await this.#stepTogether(keys, false))
+      if (step.status === "rejected") throw step.reason;
+    const nowMs = this.#dependencies.clock.wallMs();
+    const waitsMs = keys.map(
+      (one) => (this.#claims.get(keyText(one))?.backups.nextAtMs ?? 0) - nowMs,
+    );
+    this.#queue.addAfter(text, Math.min(POLL_MS, ...waitsMs.filter((ms) => ms > 0)));
   }
 
-  #saveNow(key: ClaimKey): Promise<BackupResults["save"]> {
-    return this.#mutex.run(keyText(key), async () => {
-      const user = this.#userOf(key);
-      if (!user) throw new Error(`no pod on ${this.#options.nodeName} asks for its backups`);
-      const backups = this.#backupsOf(key);
-      await backups.step(user, { isForced: true });
-      this.#closing.signal.throwIfAborted();
-      const { reason, detail = "" } = backups.state ?? {};
-      if (reason !== "Saved") throw new Error(detail);
-      return { detail };
-    });
+  /** The linked claims are saved, too. Otherwise the last backups would be from different moments. */
+  async #saveNow(key: ClaimKey): Promise<BackupResults["save"]> {
+    if (!this.#userOf(key))
+      throw new Error(`no pod on ${this.#options.nodeName} asks for its backups`);
+    const keys = this.#linkedClaims(key);
+    const steps = await this.#stepTogether(keys, true);
+    this.#closing.signal.throwIfAborted();
+    const saved: Record<string, string> = {};
+    for (const [at, step] of steps.entries()) {
+      const name = keys[at]?.name ?? "";
+      const state = step.status === "fulfilled" ? step.value : undefined;
+      if (state?.reason === "Saved") saved[name] = state.detail;
+      else if (name === key.name)
+        throw step.status === "rejected"
+          ? step.reason
+          : new Error(state?.detail ?? "its pod has ended");
+    }
+    const { [key.name]: detail = "", ...others } = saved;
+    return { detail, others };
+  }
+
+  /** `keys` are sorted, so two callers never wait for each other's locks. */
+  #stepTogether(
+    keys: readonly ClaimKey[],
+    isForced: boolean,
+  ): Promise<readonly PromiseSettledResult<BackupState | undefined>[]> {
+    const stepAll = () => {
+      const nowMs = this.#dependencies.clock.wallMs();
+      const tasks = keys.map((key) => async (joinMoment: JoinMoment) => {
+        const user = this.#userOf(key);
+        if (!user) return void this.#claims.delete(keyText(key));
+        const backups = this.#backupsOf(key);
+        if (isForced || user.pod || !this.#isBetweenPods(keyText(key)))
+          await backups.step(user, { isForced, nowMs, joinMoment });
+        return backups.state;
+      });
+      return withOneMoment(tasks, { ...this.#dependencies, signal: this.#closing.signal });
+    };
+    return keys.reduceRight((work, key) => () => this.#mutex.run(keyText(key), work), stepAll)();
+  }
+
+  /** Returns the claim, and all saved claims that pods link with it, sorted by name. */
+  #linkedClaims({ namespace, name: first }: ClaimKey): readonly ClaimKey[] {
+    const names = new Set([first]);
+    for (const name of names)
+      for (const { claimName } of this.#podsOf({ namespace, name }).flatMap(savedClaimsOf))
+        names.add(claimName);
+    return [...names].toSorted().map((name) => ({ namespace, name }));
   }
 
   /** If several pods use the claim, the one with hooks counts. */
