@@ -27,7 +27,12 @@ it.each([
   [1, "/kept", "Deployment"],
   [2, undefined, "Deployment"],
 ])("runs %i replicas with the anonymous folder %s as a %s", (replicas, anonymousFolder, kind) => {
-  const object = { kind: "Deployment", metadata: {}, spec: { replicas, template: {} } };
+  const object = {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: {},
+    spec: { replicas, template: {} },
+  };
   const found = applyDevOverrides(object, { isBuilt: false, staged: [], anonymousFolder });
   expect(found).toMatchObject({ kind, spec: { replicas } });
   expect(writtenPlaces(found)).toEqual(anonymousFolder ? ["host/kept/"] : []);

@@ -32,7 +32,8 @@ function createProject(files: Readonly<Record<string, string | Uint8Array>>): {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(dir, name), text);
   return {
     dir,
-    type: (name = "", ...args) => typeCommand(importOffline, [join(dir, name), ...args]),
+    type: (name = "", ...args) =>
+      typeCommand(importOffline, [join(dir, name), ...args], new AbortController().signal),
   };
 }
 

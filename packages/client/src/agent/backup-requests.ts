@@ -26,6 +26,16 @@ export type BackupRequest =
       readonly snapshot: string;
       readonly part: "files" | "dump";
     })
+  /**
+   * Copies a folder of a pod's first container beside the volume's folder, if the container was asked
+   * to stop and has ended. Without `volume` and `path`, it only checks that the node can do this.
+   */
+  | (ClaimRequest & {
+      readonly action: "stage-container";
+      readonly podUid: string;
+      readonly volume?: string | undefined;
+      readonly path?: string | undefined;
+    })
   /** Makes the staged data the volume's folder. */
   | (ClaimRequest & { readonly action: "commit"; readonly volume: string })
   /** Gives an empty folder to a volume whose files are missing. */
@@ -47,6 +57,7 @@ export interface BackupResults {
   /** The oldest snapshot comes first. */
   readonly list: { readonly snapshots: readonly BackupSnapshot[] };
   readonly stage: { readonly path: string };
+  readonly "stage-container": { readonly isStaged: boolean };
   /** `previous` is the new path of the folder that was there before. */
   readonly commit: { readonly path: string; readonly previous?: string | undefined };
   readonly empty: object;

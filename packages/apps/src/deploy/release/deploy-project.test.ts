@@ -5,11 +5,12 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { INGRESSES, NAMESPACES, PODS } from "@sagong/api";
+import { ifFound, INGRESSES, NAMESPACES, PODS } from "@sagong/api";
+import { ApiCalls } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
 import { digestOf } from "@sagong/node/images";
 import { commandContext } from "@sagong/orchestrator/parts";
-import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.ts";
 import { deploy } from "./deploy-project.ts";
 import { loadDeployedProject } from "./deployed-project.ts";
@@ -28,7 +29,7 @@ const HOST = `127.0.0.1:${(registry.address() as AddressInfo).port}`;
 let cluster: ReleaseCluster;
 
 beforeAll(async () => {
-  cluster = await openReleaseCluster();
+  cluster = await openReleaseCluster({ bindsVolumes: true });
   await cluster.client.create(NAMESPACES, { metadata: { name: "kube-system" } });
 });
 afterAll(async () => {
@@ -166,6 +167,47 @@ it.each([
   const changed = { ...app, command: ["next"] };
   await expect(release(name, { app: changed, web })).rejects.toThrow(refusal);
   expect(await release(name, { app: { ...changed, "x-ephemeral": true } })).toContain("is live");
+});
+
+it("deploy() carries the files of a stopped copy into a claim, which a failed release keeps", async () => {
+  const app = { image: imageWith("/state") };
+  await release("carry", { app: { ...app, "x-ephemeral": true } });
+  const [pod] = (await cluster.client.list(PODS, { namespace: "carry" })).items;
+  const key = { namespace: "carry", name: pod?.metadata.name ?? "" };
+  await cluster.client.createSubresource(PODS, key, "binding", {
+    metadata: key,
+    target: { name: "a" },
+  });
+  cluster.onPod((now) => {
+    const isEnding = now?.metadata.name === key.name && now.metadata.deletionGracePeriodSeconds;
+    if (isEnding) void ifFound(cluster.client.delete(PODS, key, { gracePeriodSeconds: 0 }));
+  });
+  const requests: string[] = [];
+  const { json } = ApiCalls.prototype;
+  const node = vi.spyOn(ApiCalls.prototype, "json").mockImplementation(async function (
+    this: ApiCalls,
+    request,
+  ) {
+    if (!request.path.includes("/proxy/")) return json.call(this, request);
+    const { action, path = "" } = request.body as Record<string, string>;
+    const { annotations } = (await cluster.client.get(PODS, key)).metadata;
+    requests.push(`${action} ${path} ${annotations?.["sagong.dev/run-request"]}`);
+    return { result: { isStaged: true, path: "/volume" } };
+  });
+  onTestFinished(() => node.mockRestore());
+  const output = await release("carry", {
+    app,
+    job: { image: `fails${DIGEST}`, restart: "no", "x-ephemeral": true },
+  });
+  expect(output).toMatch(/app stops while its files in \/state move.*Release 2 failed/s);
+  expect(requests).toEqual([
+    "stage-container  undefined",
+    "stage-container /state stop",
+    "commit  stop",
+  ]);
+  expect(await listClaimMounts("carry")).toEqual(["app--state:/state"]);
+  expect(await release("carry", { app })).toContain("is live");
+  expect(requests).toHaveLength(3);
 });
 
 it("deploy() keeps the claim of a folder in which files appear on this computer", async () => {

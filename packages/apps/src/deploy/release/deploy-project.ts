@@ -18,6 +18,7 @@ import { listNodes } from "../images/send-images.ts";
 import { checkTarget, type Target } from "../servers/open-target.ts";
 import { describeFirstRestores, planFirstRestores, restoreFirst } from "./restore-first.ts";
 import { planAcme } from "./acme-plan.ts";
+import { carriedMounts, type Carry, carryVolumes, planCarries } from "./carry-volumes.ts";
 import { checkEnvironment } from "./check-environment.ts";
 import { checkFirstTarget, checkOrigin, findOrigin } from "./check-origin.ts";
 import { checkUnsetVariables } from "./check-unset-variables.ts";
@@ -116,7 +117,7 @@ export async function deploy(
   const { flags } = deployment;
   const { yes = false, timeout: timeoutMs = TIMEOUT_MS } = flags;
   const interruptible = withSignal(session, io.signal);
-  const { release, releases, remarks } = await draftRelease(
+  const { release, releases, remarks, carries } = await draftRelease(
     { session: interruptible, servers },
     deployment,
     context,
@@ -127,18 +128,27 @@ export async function deploy(
   for (const warning of await webhookWarnings(interruptible, objects)) session.calls.warn(warning);
   for (const warning of acme.warnings) session.calls.warn(warning);
   const isFirst = servers.length > 0 && !currentRelease(releases);
-  const restores =
-    flags.restore === false ? [] : await planFirstRestores(interruptible, objects, isFirst);
+  const carried = carries.flatMap((one) => carriedMounts(one, objects));
+  const restores = (
+    flags.restore === false ? [] : await planFirstRestores(interruptible, objects, isFirst)
+  ).filter(({ claimName }) => !carried.some(({ claim }) => claim === claimName));
+  const moves = carried.map(
+    ({ workload, path, claim }) =>
+      `${workload} stops while its files in ${path} move into the volume ${claim}`,
+  );
   const outcome = await offerRelease(session, {
     release,
     releases,
     servers,
     remarks,
-    otherChanges: [...acme.changes, ...describeFirstRestores(restores)],
+    otherChanges: [...acme.changes, ...moves, ...describeFirstRestores(restores)],
     yes,
     timeoutMs,
     say: progress.say,
     interrupt: io.signal,
+    amend: async (leased) => {
+      for (const carry of carries) await carryVolumes(carry, objects, leased);
+    },
     prepare: async (leased) => {
       const final = await withSentImages(leased, release);
       const kept = [...releases, final].flatMap(({ content }) => Object.values(content.images));
@@ -174,7 +184,9 @@ async function draftRelease(
   target: Pick<Target, "session" | "servers">,
   deployment: Deployment,
   context: CommandContext,
-): Promise<Pick<ReleaseOffer, "release" | "releases" | "remarks">> {
+): Promise<
+  Pick<ReleaseOffer, "release" | "releases" | "remarks"> & { readonly carries: readonly Carry[] }
+> {
   const { session, servers } = target;
   const { project: draft, flags } = deployment;
   const { io, clock } = context;
@@ -192,7 +204,14 @@ async function draftRelease(
   if (releases.length === 0 && servers.length === 0) checkFirstTarget(flags, session);
   if (!flags.adopt) await checkOrigin(releases, { origin, project: draft }, session);
   const { images, remarks } = await findImages(target, deployment, current?.content, context);
-  const volumes = planVolumes(draft.workloads, images, current?.content);
+  const { unkeptPaths } = planVolumes(draft.workloads, images, current?.content);
+  const carries = await planCarries(session, unkeptPaths);
+  const volumes = planVolumes(
+    draft.workloads,
+    images,
+    current?.content,
+    carries.map((one) => one.workload),
+  );
   const isCompose = draft.workloads.length > 0;
   const nodes = isCompose && servers.length === 0 ? await listRealNodes(session) : [];
   const loaded = !isCompose
@@ -240,7 +259,7 @@ async function draftRelease(
     ...projectRemarks.filter(({ text }) => !current?.content.notes?.includes(text)),
     ...[...unkept, ...remarks, ...shared].map((text) => ({ text, isLoss: true })),
   ];
-  return { release, releases, remarks: warnings };
+  return { release, releases, remarks: warnings, carries };
 }
 
 function describeObjects(

@@ -3,7 +3,7 @@
  * each `VOLUME` of its image. Pure.
  *
  * A running copy may have such files outside of any claim, because of `x-ephemeral` or an earlier
- * version. A claim would replace that copy and begin empty. So its service stays as it is, and a
+ * version. The release carries them into the claim. If it cannot, the service stays as it is, and a
  * release that changes the service is refused.
  */
 import { posix } from "node:path";
@@ -18,6 +18,8 @@ import { renderRelease, templateDigestOf } from "./render-release.ts";
 export interface VolumePlan {
   /** The paths that get a claim, by workload. */
   readonly keptPaths: ReadonlyMap<string, readonly string[]>;
+  /** The paths whose files could be carried into a claim, by workload. */
+  readonly unkeptPaths: ReadonlyMap<string, readonly string[]>;
   /** The workloads whose pods must stay, each with the refusal of a release that replaces them. */
   readonly frozen: ReadonlyMap<string, string>;
 }
@@ -34,8 +36,10 @@ export function planVolumes(
   workloads: readonly Workload[],
   images: ReleaseContent["images"],
   live: ReleaseContent | undefined,
+  carried: readonly string[] = [],
 ): VolumePlan {
   const keptPaths = new Map<string, readonly string[]>();
+  const unkeptPaths = new Map<string, readonly string[]>();
   const frozen = new Map<string, string>();
   for (const workload of workloads.filter(keepsVolumes)) {
     const { name, path: at, container, mounts, production } = workload;
@@ -52,6 +56,7 @@ export function planVolumes(
       (a, b) => b.mountPath.length - a.mountPath.length,
     );
     const unkept = paths.filter((path) => {
+      if (carried.includes(name)) return false;
       const mount = mountedBefore?.find(({ mountPath }) => isWithin(path, mountPath));
       if (!mount) return running && declaredBefore?.map(withSlash).includes(withSlash(path));
       return pod?.volumes?.some((one) => one.name === mount.name && isAnonymous(one));
@@ -66,6 +71,8 @@ export function planVolumes(
         name,
         `${at} would lose the files in ${unkept.join(", ")}, which its running copy has outside of any volume. Save those that you need, and mount a named volume there. To discard them with each copy, ${EPHEMERAL}`,
       );
+    if (unkept.length > 0 && declaredBefore && !production?.hasSeveralCopies)
+      unkeptPaths.set(name, unkept);
     const kept = paths.filter((path) => !unkept.includes(path));
     if (kept.length > 0 && production?.hasSeveralCopies)
       throw new CommandError(
@@ -73,7 +80,7 @@ export function planVolumes(
       );
     keptPaths.set(name, kept);
   }
-  return { keptPaths, frozen };
+  return { keptPaths, unkeptPaths, frozen };
 }
 
 /** Throws `CommandError` if the release replaces the pods of a frozen workload. */

@@ -25,6 +25,8 @@ export interface ReleaseOffer extends ReleaseWish {
   readonly say: (sentence: string) => void;
   /** Aborted by Ctrl-C. The session must outlive it. */
   readonly interrupt: AbortSignal;
+  /** Runs under the Lease, after `prepare`. It may change the current release. */
+  readonly amend?: ((context: ReleaseContext) => Promise<void>) | undefined;
   /** Runs under the Lease, before the first change. Resolves with the final release. */
   readonly prepare?: ((session: Session) => Promise<Release>) | undefined;
 }
@@ -64,7 +66,9 @@ export async function offerRelease(session: Session, offer: ReleaseOffer): Promi
     const { objects } = release.content;
     await addBackupKeys(withSignal(context.session, interrupt), { objects, earlier }, say);
     const final = (await offer.prepare?.(withSignal(context.session, interrupt))) ?? release;
-    if (!(await runRelease(final, stored, context))) return "failed";
+    await offer.amend?.(context);
+    const amended = offer.amend ? await listReleases(context.session) : stored;
+    if (!(await runRelease(final, amended, context))) return "failed";
     const seconds = ((session.clock.monotonicMs() - startMs) / 1_000).toFixed(1);
     session.io.out(`${strong(good(`Release ${release.number} is live`))} after ${seconds} s.\n`);
     return "released";

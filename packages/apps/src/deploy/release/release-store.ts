@@ -56,11 +56,15 @@ export async function createRelease(
 export async function updateRelease(
   { calls, namespace }: ObjectSession,
   stored: StoredRelease,
-  changes: Pick<ReleaseSummary, "state" | "failure">,
+  changes: Partial<Pick<Release, "state" | "failure" | "content">>,
 ): Promise<StoredRelease> {
   const release = { ...stored, ...changes };
   const { resourceVersion, number } = stored;
-  const patch = { metadata: { resourceVersion }, data: { summary: encodeSummary(release) } };
+  const content = changes.content && compressContent(changes.content);
+  const patch = {
+    metadata: { resourceVersion },
+    data: { summary: encodeSummary(release), ...(content && { content }) },
+  };
   const key = { namespace, name: recordName(number) };
   const { metadata } = await calls.patch(SECRETS, key, { type: "merge", patch });
   return { ...release, resourceVersion: metadata.resourceVersion };

@@ -23,7 +23,13 @@ import type { PersistentVolumeClaim, Pod, Secret } from "@sagong/api/gen/core-v1
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
 import { defaultClassOf } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
-import { classNameOf, LOCAL_PROVISIONER, localVolume, volumeClaimNames } from "@sagong/api/types";
+import {
+  classNameOf,
+  LOCAL_PROVISIONER,
+  localVolume,
+  nodeOfVolume,
+  volumeClaimNames,
+} from "@sagong/api/types";
 import type { BackupSnapshot } from "@sagong/client/agent";
 import { CommandError, type Session } from "@sagong/client/session";
 import { writeObject } from "../../project/apply-plan.ts";
@@ -125,40 +131,52 @@ export function describeFirstRestores(restores: readonly FirstRestore[]): readon
   return [...lines, ...describeMoments(restores.map((one) => ({ ...one, part: partOf(one) })))];
 }
 
-/** A claim is bound only to complete data, so an interrupted restore is planned again. */
 export async function restoreFirst(
   session: Session,
   restores: readonly FirstRestore[],
   say: (sentence: string) => void,
 ): Promise<void> {
-  const { calls, namespace } = session;
   for (const one of restores) {
-    const { claimName, entries, node: nodeName, snapshot } = one;
-    say(`Downloading the backup of ${claimName} to ${nodeName}`);
-    await writeObject(session, targetOf(session, one.claim), RELEASE_WRITER);
-    const key = { namespace, name: claimName };
-    const claim = await calls.get(CLAIMS, key);
-    const name = `pvc-${claim.metadata.uid}`;
-    const place = { namespace, claim: claimName, volume: name };
+    const { claimName, entries, node, snapshot } = one;
+    say(`Downloading the backup of ${claimName} to ${node}`);
     const source = { entries, snapshot: snapshot.id, part: partOf(one) };
-    await askNode(session, nodeName, { action: "stage", ...place, ...source });
-    const { path } = await askNode(session, nodeName, { action: "commit", ...place });
-    const { reclaimPolicy, mountOptions } = (await findClass(session, claim)) ?? {};
-    const volume = localVolume({ name, path, nodeName, claim, reclaimPolicy, mountOptions });
-    await calls.create(PERSISTENT_VOLUMES, {
-      apiVersion: "v1",
-      kind: "PersistentVolume",
-      ...volume,
-    });
-    await poll(
-      session,
-      { timeoutMs: BIND_MS, what: `${claimName} to get its volume` },
-      async () => {
-        const { status }: PersistentVolumeClaim = await calls.get(CLAIMS, key);
-        return status?.phase === "Bound";
-      },
+    await fillClaim(session, one, (place) =>
+      askNode(session, node, { action: "stage", ...place, ...source }),
     );
   }
+}
+
+/**
+ * Creates a claim whose volume has the data that `stage` puts on the node. The claim is bound only to
+ * complete data, so interrupted work can be repeated. Earlier files of the claim stay beside it.
+ */
+export async function fillClaim(
+  session: Session,
+  { claim: wanted, node: nodeName }: Pick<FirstRestore, "claim" | "node">,
+  stage: (place: Readonly<Record<"namespace" | "claim" | "volume", string>>) => Promise<unknown>,
+): Promise<void> {
+  const { calls, namespace } = session;
+  const key = { namespace, name: wanted.metadata.name ?? "" };
+  await writeObject(session, targetOf(session, wanted), RELEASE_WRITER);
+  const claim = await calls.get(CLAIMS, key);
+  const name = `pvc-${claim.metadata.uid}`;
+  const { volumeName } = (claim as PersistentVolumeClaim).spec ?? {}; // The resource determines the type.
+  const bound = volumeName && (await calls.get(PERSISTENT_VOLUMES, { name: volumeName }));
+  if (bound && (volumeName !== name || nodeOfVolume(bound) !== nodeName))
+    throw new CommandError(
+      `${key.name} already has a volume, expected none or a folder of ${nodeName}: delete that claim if you no longer need its files`,
+    );
+  const place = { namespace, claim: key.name, volume: name };
+  await stage(place);
+  const { path } = await askNode(session, nodeName, { action: "commit", ...place });
+  if (bound) return;
+  const { reclaimPolicy, mountOptions } = (await findClass(session, claim)) ?? {};
+  const volume = localVolume({ name, path, nodeName, claim, reclaimPolicy, mountOptions });
+  await calls.create(PERSISTENT_VOLUMES, { apiVersion: "v1", kind: "PersistentVolume", ...volume });
+  await poll(session, { timeoutMs: BIND_MS, what: `${key.name} to get its volume` }, async () => {
+    const { status }: PersistentVolumeClaim = await calls.get(CLAIMS, key);
+    return status?.phase === "Bound";
+  });
 }
 
 /** Pure. If several pods use a claim, the one with hooks counts. */

@@ -5,14 +5,17 @@
  * B3 No step deletes or changes the present data. The present folder only gets another name.
  * B4 Only a complete download can be committed.
  */
-import { existsSync, lstatSync, mkdirSync, renameSync, rmSync } from "node:fs";
+import { chmodSync, existsSync, lstatSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { isStopRequested } from "@sagong/api/extensions";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { IS_LINUX, removeTree, removeTreeSync, syncFolder } from "@sagong/base/real";
 import type { BackupResults } from "@sagong/client/agent";
 import { runTool } from "@sagong/network/nftables";
 import { pendingDumpPath } from "../pod/volumes/pending-dump.ts";
 import { checkVolumeFiles, forgetVolumeFiles } from "../pod/volumes/volume-files.ts";
+import type { ContainerRuntime } from "../runtime/runtime.ts";
 import { makeVolumeFolder } from "../storage/volume-folder.ts";
 import { type ClaimRepository, DUMP_SUFFIX } from "./claim-repository.ts";
 import { SCRATCH_PREFIX } from "./run-restic.ts";
@@ -33,11 +36,7 @@ export async function stageRestore(
   const found = (await repository.list()).find(({ id }) => id === snapshot);
   if (!found || !/^[0-9a-f]+$/.test(snapshot) || !/^pvc-[\w-]+$/.test(found.folder))
     throw new Error(`${repository.address} has no backup ${snapshot} of a volume`);
-  const staged = stagedPath(folder);
-  const download = `${staged}.partial`;
-  for (const path of [staged, download]) await removeTree(path);
-  mkdirSync(join(download, "ready"), { recursive: true, mode: 0o700 });
-  try {
+  return stage(folder, async (download) => {
     const entry = part === "dump" ? found.folder + DUMP_SUFFIX : found.folder;
     await repository.restore(snapshot, entry, basename(download));
     // A link in place of the folder would give the pod a path of the machine.
@@ -45,6 +44,63 @@ export async function stageRestore(
     if (!(part === "dump" ? stats?.isFile() : stats?.isDirectory()))
       throw new Error(`the backup ${snapshot} in ${repository.address} has no ${part}`);
     renameSync(join(download, entry), join(download, "ready", part));
+  });
+}
+
+/** Stages a folder of the pod's first container. Nothing is staged until that is stopped for good. */
+export async function stageContainer(
+  pod: Pod,
+  { folder, path }: { readonly folder: string | undefined; readonly path: string | undefined },
+  {
+    runtime,
+    signal,
+  }: {
+    readonly runtime: Pick<
+      ContainerRuntime,
+      "listContainers" | "listPodSandboxes" | "copyContainerFolder"
+    >;
+    readonly signal: AbortSignal;
+  },
+): Promise<BackupResults["stage-container"]> {
+  const findLast = async () => {
+    const sandboxes = (await runtime.listPodSandboxes()).filter(
+      ({ config }) => config.uid === pod.metadata.uid,
+    );
+    return (await runtime.listContainers())
+      .filter(
+        ({ sandboxId, name }) =>
+          name === pod.spec?.containers[0]?.name && sandboxes.some(({ id }) => id === sandboxId),
+      )
+      .toSorted((one, other) => one.createdAtMs - other.createdAtMs)
+      .at(-1);
+  };
+  const last = await findLast();
+  const copy = runtime.copyContainerFolder?.bind(runtime);
+  if (!last?.writableFolder || !copy)
+    throw new Error(`pod ${pod.metadata.name} has no container of the built-in runtime`);
+  if (!folder || !path || !isStopRequested(pod) || last.phase !== "exited")
+    return { isStaged: false };
+  await stage(folder, async (download) => {
+    const target = join(download, "ready", "files");
+    mkdirSync(target);
+    chmodSync(target, 0o777); // As any new volume, if the container lacks the folder.
+    await copy(last.id, { path, target, signal });
+  });
+  // A restart may have begun just before the request to stop.
+  return { isStaged: (await findLast())?.id === last.id };
+}
+
+/** `fill` writes `ready/files` or `ready/dump` in the folder that it gets. */
+async function stage(
+  folder: string,
+  fill: (download: string) => Promise<void>,
+): Promise<BackupResults["stage"]> {
+  const staged = stagedPath(folder);
+  const download = `${staged}.partial`;
+  for (const path of [staged, download]) await removeTree(path);
+  mkdirSync(join(download, "ready"), { recursive: true, mode: 0o700 });
+  try {
+    await fill(download);
     if (IS_LINUX) await runTool("sync", ["--file-system", download], "", SYNC_TIMEOUT_MS);
     renameSync(join(download, "ready"), staged);
     return { path: staged };

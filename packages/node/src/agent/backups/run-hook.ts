@@ -16,7 +16,10 @@ export interface HookCall {
 }
 
 export interface HookDependencies {
-  readonly runtime: Pick<ContainerRuntime, "exec" | "listContainers" | "listPodSandboxes">;
+  readonly runtime: Pick<
+    ContainerRuntime,
+    "copyContainerFolder" | "exec" | "listContainers" | "listPodSandboxes"
+  >;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }

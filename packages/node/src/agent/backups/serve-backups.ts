@@ -8,7 +8,15 @@ import type { VolumeBackups } from "./volume-backups.ts";
 const REQUEST_MAX_BYTES = 2 * 1024 * 1024;
 /** Proxies close a connection that stays silent. */
 const HEARTBEAT_MS = 10_000;
-const ACTIONS: readonly string[] = ["save", "list", "stage", "commit", "empty", "add-key"];
+const ACTIONS: readonly string[] = [
+  "save",
+  "list",
+  "stage",
+  "stage-container",
+  "commit",
+  "empty",
+  "add-key",
+];
 /** Names become parts of paths. */
 const OBJECT_NAME = /^[a-z0-9][-a-z0-9.]*$/;
 

@@ -24,7 +24,7 @@ import type { NodeAgentOptions } from "../agent-options.ts";
 import { volumeFolder } from "../storage/volume-folder.ts";
 import { ClaimBackups, type ClaimBackupsDependencies } from "./claim-backups.ts";
 import { ClaimRepository, DUMP_SUFFIX } from "./claim-repository.ts";
-import { commitRestore, stageRestore, startEmpty } from "./restore-volume.ts";
+import { commitRestore, stageContainer, stageRestore, startEmpty } from "./restore-volume.ts";
 import { SCRATCH_PREFIX } from "./run-restic.ts";
 import { type ClaimUser, type JoinMoment, withOneMoment } from "./save-volume.ts";
 
@@ -118,6 +118,16 @@ export class VolumeBackups {
       });
     }
     const either = AbortSignal.any([signal, this.#closing.signal]);
+    if (request.action === "stage-container") {
+      const { assignedPods, runtime } = this.#dependencies;
+      const { podUid, volume, path } = request;
+      const pod = assignedPods().find(({ metadata }) => metadata.uid === podUid);
+      if (!pod) throw new Error(`the pod ${podUid} is not on ${this.#options.nodeName}`);
+      const folder = volume && this.#folderOf(volume);
+      return this.#mutex.run(keyText(key), () =>
+        stageContainer(pod, { folder, path }, { runtime, signal: either }),
+      );
+    }
     const repository = this.#openRepository(key, parseBackupSettings(request.entries), either);
     if (request.action === "list") return { snapshots: await repository.list() };
     if (request.action === "add-key") {

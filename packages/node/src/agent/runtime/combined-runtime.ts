@@ -19,6 +19,7 @@ import type { Listener, PortOwner, PortAddress } from "./model/port-holders.ts";
 import type { ResourceLimits } from "./model/resource-limits.ts";
 import {
   type ContainerRuntime,
+  type FolderCopy,
   type PodAdmission,
   RuntimeError,
   type RuntimeFeatures,
@@ -165,6 +166,13 @@ class DispatchingRuntime implements ContainerRuntime {
     return this.#listFromAllRuntimes(
       async (runtime) => (await runtime.listContainerUsage?.()) ?? [],
     );
+  }
+
+  async copyContainerFolder(containerId: string, copy: FolderCopy): Promise<void> {
+    const runtime = await this.#ownerOf(containerId);
+    if (!runtime.copyContainerFolder)
+      throw new Error(`the runtime of container ${containerId} cannot read its files`);
+    await runtime.copyContainerFolder(containerId, copy);
   }
 
   async execSync(

@@ -28,6 +28,14 @@ export interface RuntimeHandler {
   readonly images?: ImageService;
 }
 
+export interface FolderCopy {
+  /** A path in the container. If it is no folder, nothing is copied. */
+  readonly path: string;
+  /** An empty folder of the machine, which also gets the owner and the mode. */
+  readonly target: string;
+  readonly signal: AbortSignal;
+}
+
 /** A container runtime. Its own `features` and `images` apply to pods that name no handler. */
 export interface ContainerRuntime extends RuntimeHandler {
   /** Handlers, keyed by name. Undefined if there is only one. */
@@ -76,6 +84,9 @@ export interface ContainerRuntime extends RuntimeHandler {
 
   /** Returns the resource usage of running containers. Undefined if the runtime cannot measure it. */
   listContainerUsage?(): Promise<readonly ContainerUsage[]>;
+
+  /** Copies a folder of an exited container. Undefined if the runtime cannot read its files. */
+  copyContainerFolder?(containerId: string, copy: FolderCopy): Promise<void>;
 
   /** Runs a command beside the container's process, with the same environment. */
   execSync(containerId: string, command: readonly string[], timeoutMs: number): Promise<ExecResult>;

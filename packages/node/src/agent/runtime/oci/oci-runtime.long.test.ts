@@ -1,7 +1,15 @@
 /** Tests of the `oci` runtime only. The shared suite covers what all runtimes have in common. */
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { seededRandom, silentLogger } from "@sagong/base";
@@ -98,6 +106,21 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
       await start("one", "exec sleep 1001");
       const script = "until ps | grep -v grep | grep -q 'sleep 1001'; do sleep 0.02; done";
       expect(await waitForExit(await start("two", script))).toMatchObject({ exitCode: 0 });
+    });
+
+    it("copies a folder of an exited container, with the image's files and its own changes", async () => {
+      const id = await start("copied", "echo new >/bin/new; chown 7:8 /bin/new /bin; rm /bin/cat");
+      expect(await waitForExit(id)).toMatchObject({ exitCode: 0 });
+      const target = mkdtempSync(join(dir, "copy-"));
+      await runtime.copyContainerFolder?.(id, {
+        path: "/bin",
+        target,
+        signal: new AbortController().signal,
+      });
+      expect(readdirSync(target)).toEqual(expect.arrayContaining(["new", "sh"]));
+      expect(readdirSync(target)).not.toContain("cat");
+      for (const name of ["", "new"])
+        expect(statSync(join(target, name))).toMatchObject({ uid: 7, gid: 8 });
     });
 
     it("lets a container join the PID namespace of its target", async () => {

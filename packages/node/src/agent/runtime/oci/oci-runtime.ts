@@ -34,7 +34,12 @@ import type { ExecRequest, ExecResult, RemoteProcess } from "../model/container-
 import type { PodSandboxConfig } from "../model/pod-sandbox.ts";
 import { podInterfaces } from "../network-stats.ts";
 import type { PodNetwork } from "../network/pod-network.ts";
-import { type ContainerRuntime, RuntimeError, type RuntimeFeatures } from "../runtime.ts";
+import {
+  type ContainerRuntime,
+  type FolderCopy,
+  RuntimeError,
+  type RuntimeFeatures,
+} from "../runtime.ts";
 import { loadDefaultProfile, readAppArmor } from "./app-armor.ts";
 import { execInOci, type ExecTarget, execSyncInOci } from "./exec-oci.ts";
 import { EMPTY_IMAGE, prepareEmptyImage } from "./images/empty-image.ts";
@@ -283,6 +288,12 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
       if (!usage || startedAtMs === undefined) return [];
       return { id, startedAtMs, ...usage, interfaces: podInterfaces(group?.anyProcess) };
     });
+  }
+
+  copyContainerFolder(containerId: string, copy: FolderCopy): Promise<void> {
+    const { config, layers, state } = this.containers.get(containerId);
+    const all = [state.writableFolder ?? [], layers].flat();
+    return this.#newVolumes.copyFolder(all, config.mounts, copy);
   }
 
   async execSync(

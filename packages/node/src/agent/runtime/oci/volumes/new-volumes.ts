@@ -9,11 +9,12 @@ import { mkdirSync, realpathSync, statSync } from "node:fs";
 import { hostname } from "node:os";
 import { join, posix } from "node:path";
 import { type Clock, errorText, KeyMutex } from "@sagong/base";
+import { diskPath } from "../../../../images/tar/file-name.ts";
 import { openAnonymousVolume } from "../../anonymous-volume.ts";
 import type { ContainerConfig, Mount } from "../../model/container-config.ts";
-import { RuntimeError } from "../../runtime.ts";
+import { type FolderCopy, RuntimeError } from "../../runtime.ts";
 import type { PreparedImage } from "../images/oci-images.ts";
-import { listNames, withFolder } from "./copy-tree.ts";
+import { copyMetadata, copyTree, listNames, withFolder } from "./copy-tree.ts";
 import { fillVolume, readVolumeState } from "./fill-volume.ts";
 import { type FindImageFolder, withImageView } from "./image-view.ts";
 import { type EmptyVolume, VolumeRecords } from "./volume-records.ts";
@@ -91,8 +92,29 @@ export class VolumePopulator {
     }
   }
 
+  /** Copies a folder as a container with these layers and mounts saw it. Mounts below it are left out. */
+  async copyFolder(
+    layers: readonly string[],
+    mounts: readonly Mount[],
+    { path, target, signal }: FolderCopy,
+  ): Promise<void> {
+    const copy = async (source: string | undefined): Promise<void> => {
+      if (source === undefined) return;
+      await withFolder(target, async (folder) => {
+        await copyTree(source, folder, { signal, dropsSetuid: false });
+        copyMetadata(statSync(diskPath(source)), folder);
+      });
+    };
+    const around = findMountAround(withSlash(path), mounts);
+    if (!around) return this.#withImageView({ layers }, (findFolder) => copy(findFolder(path)));
+    if (withSlash(around.containerPath) === withSlash(path)) return copy(around.hostPath);
+    throw new Error(
+      `${path} is inside the mount ${around.containerPath}, expected a whole mount or none`,
+    );
+  }
+
   async #withImageView(
-    image: Image,
+    image: Pick<Image, "layers">,
     work: (find: FindImageFolder) => Promise<void>,
   ): Promise<void> {
     let number = 0;
@@ -178,22 +200,27 @@ function findImageVolumes(
 ): { readonly hidden: readonly string[]; readonly unmounted: readonly string[] } {
   const [hidden, unmounted]: [string[], string[]] = [[], []];
   const hasFolder = anonymousVolumesFolder !== undefined;
-  const withSlash = (path: string): string => posix.join("/", path, "/");
   const paths =
     keepsImageVolumes || hasFolder ? Object.keys(image.config.config?.Volumes ?? {}) : [];
   if (paths.length > IMAGE_VOLUMES_MAX)
     throw new Error(`the image has ${paths.length} volumes, expected at most ${IMAGE_VOLUMES_MAX}`);
   for (const path of new Set(paths.map(withSlash))) {
-    const around = mounts
-      .filter(({ containerPath }) => path.startsWith(withSlash(containerPath)))
-      .toSorted((one, other) => one.containerPath.length - other.containerPath.length)
-      .at(-1);
+    const around = findMountAround(path, mounts);
     if (!around && hasFolder && path !== "/") unmounted.push(path.slice(0, -1));
     const isHidden = around && !around.copyFromImage && withSlash(around.containerPath) !== path;
     if (isHidden && keepsImageVolumes) hidden.push(path.slice(0, -1));
   }
   return { hidden, unmounted };
 }
+
+function findMountAround(path: string, mounts: readonly Mount[]): Mount | undefined {
+  return mounts
+    .filter(({ containerPath }) => path.startsWith(withSlash(containerPath)))
+    .toSorted((one, other) => one.containerPath.length - other.containerPath.length)
+    .at(-1);
+}
+
+const withSlash = (path: string): string => posix.join("/", path, "/");
 
 function makeVolume(
   { anonymousVolumesFolder }: ContainerConfig,
