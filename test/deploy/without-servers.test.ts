@@ -88,6 +88,34 @@ sagong get networkpolicies -n shop`;
   expect(stdout + stderr).toMatch(/it's\nit's\n[^]*Seccomp:\s+2[^]*sagong\.project/);
 });
 
+it.skipIf(!canRun)(
+  "a copy's files outside of volumes move into the claims of a release",
+  async () => {
+    const computer = await openComputer();
+    // With x-ephemeral, a release is the same as one of version 0.3.0.
+    const compose = `name: shop
+services:
+  app:
+    build: { dockerfile_inline: "FROM scratch\\nCOPY root /\\nVOLUME /state" }
+    command: [sh, -c, 'trap "echo saved >>/state/last; exit" TERM; sleep 600 & wait']
+    volumes: [/listed]
+    x-ephemeral: true
+`;
+    const folder = await computer.write("image", new Map([["compose.yaml", compose]]));
+    const script = `sagong deploy --yes
+sagong deploy exec app sh -c 'echo first >/state/last; echo second >/listed/file'
+sed -i /x-ephemeral/d compose.yaml
+sagong deploy --yes
+sagong delete pod -n shop app-0
+sagong wait -n shop --for=condition=Ready pod/app-0
+sagong deploy exec app cat /listed/file /state/last`;
+
+    const { stdout, stderr } = await computer.run(withCluster(computer, script), folder);
+
+    expect(stdout + stderr).toMatch(/^second\nfirst\nsaved\n/m);
+  },
+);
+
 it.skipIf(!canRun || !hasDebianPrograms())(
   "PostgreSQL keeps each confirmed row in a rename, its rollback and a failed rename",
   { timeout: 2 * LIMIT_MS },

@@ -83,7 +83,7 @@ export async function stageContainer(
   await stage(folder, async (download) => {
     const target = join(download, "ready", "files");
     mkdirSync(target);
-    chmodSync(target, 0o777); // As any new volume, if the container lacks the folder.
+    chmodSync(target, 0o777); // The mode of a new volume, if the container lacks the folder.
     await copy(last.id, { path, target, signal });
   });
   // A restart may have begun just before the request to stop.
