@@ -289,7 +289,13 @@ describe("tidy", () => {
 
   it("every export of the package sagong has a doc comment", () => {
     const faults: string[] = [];
-    const entries = ["orchestrator", "orchestrator/client", "orchestrator/testing", "operator"];
+    const entries = [
+      "orchestrator",
+      "orchestrator/client",
+      "kv/public-client",
+      "orchestrator/testing",
+      "operator",
+    ];
     for (const entry of entries) {
       const path = `packages/${entry.replace(/^\w+/, "$&/src")}/index.ts`;
       for (const [, names = "", from = ""] of read(path).matchAll(

@@ -36,7 +36,7 @@ export const PACKAGE_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   insight: [...COMPONENTS, "addons"],
   console: [...API, "kv", "apiserver", "scheduler", "insight"],
   operator: [...API, "insight"],
-  compose: ["base", "api", "client"],
+  compose: ["base", "api", "client", "addons"],
   apps: [...COMPONENTS, "orchestrator", "addons", "insight", "compose"],
   mcp: ["base", "api", "client", "insight"],
   cli: [...STORE, ...COMPONENTS, "orchestrator", ...TOOLS, "apps", "mcp"],

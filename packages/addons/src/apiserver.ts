@@ -1,14 +1,14 @@
 /** The add-ons of the API server. */
+import { BACKUP } from "@sagong/api/extensions";
+import type { ApiServerAddOns } from "@sagong/apiserver";
 import {
-  BACKUP,
   IMAGE_ACTIONS,
   imageActionPath,
   namesAnnotationError,
   NETWORK_SYSCTLS,
   SERVICE_REVISION,
   ULIMITS,
-} from "@sagong/api/extensions";
-import type { ApiServerAddOns } from "@sagong/apiserver";
+} from "./annotations/index.ts";
 import { START_ORDER } from "./start-order/admission.ts";
 
 export const API_SERVER_ADD_ONS: ApiServerAddOns = {

@@ -1,6 +1,6 @@
 /** The add-ons of the DNS server. */
-import { NAMES } from "@sagong/api/extensions";
 import type { DnsAddOns } from "@sagong/network/dns";
+import { NAMES } from "./annotations/index.ts";
 import { informerPeers } from "./peers/informer-peers.ts";
 import { PeerNames } from "./peers/peer-names.ts";
 

@@ -1,5 +1,12 @@
 // Versions
 export {
+  checkOptions,
+  checkSelectors,
+  checkString,
+  type OptionNames,
+  unknownOptionMessage,
+} from "./known-options.ts";
+export {
   ETCD_API_VERSION,
   KUBERNETES_VERSION,
   NODE_MAJOR_MIN,

@@ -8,7 +8,7 @@ import type {
   FileOwner,
   HealthSettings,
   RestartPolicy,
-} from "@sagong/api/extensions";
+} from "@sagong/addons/annotations";
 import type { Container, EnvVar, PodSpec, Volume } from "@sagong/api/gen/core-v1";
 import type { Build } from "./build.ts";
 

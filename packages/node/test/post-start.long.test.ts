@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { RESTART_POLICY, RUN_REQUEST, STOP_REQUEST } from "@sagong/addons/annotations";
 import { PODS } from "@sagong/api";
-import { RESTART_POLICY, RUN_REQUEST, STOP_REQUEST } from "@sagong/api/extensions";
 import type { Clock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import {

@@ -3,11 +3,12 @@
  * or a temporary folder with ports and pod addresses that the system chooses.
  */
 import { resolve } from "node:path";
+import { type OptionNames, unknownOptionMessage } from "@sagong/base";
 import { IS_WINDOWS } from "@sagong/base/real";
 import type { SimulatedNodeSettings } from "@sagong/controllers/simulated-nodes";
 import { HOST_PROCESS_POLICIES, type RequestedRuntime } from "@sagong/node/runtime";
 import type { Controller } from "@sagong/operator";
-import { type OptionNames, unknownOptionMessage } from "./known-options.ts";
+import { checkComponentOptions } from "./layout/check-component-options.ts";
 import { chooseNodes, PODS_NEED_WSL } from "./layout/choose-nodes.ts";
 import { claimDataDir } from "./layout/claim-data-dir.ts";
 import { claimPodRange } from "./layout/claim-pod-range.ts";
@@ -24,7 +25,6 @@ import { type KeptFlags, readKeptFlags, writeKeptFlags } from "./layout/kept-fla
 import { type ClusterLayout, clusterLayout, temporaryLayout } from "./layout/layout.ts";
 import { hasRun } from "./layout/lost-members.ts";
 import type { NetworkRecord } from "./layout/network.ts";
-import { checkComponentOptions } from "./layout/check-component-options.ts";
 import { checkClusterOptions, ClusterError } from "./layout/options.ts";
 import { missingForImages } from "./run/node-namespaces.ts";
 import { openSelfCleaningFolder } from "./testing/guarded-folder.ts";

@@ -9,11 +9,10 @@ import type { KubeObject } from "@sagong/api";
 import { backgroundClock, realClock } from "@sagong/base/real";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { createEtcdClient } from "@sagong/kv/client";
+import { connectStore, type StoreClient } from "@sagong/kv/public-client";
 import type { Controller, Duration } from "@sagong/operator";
 import type { ClusterClient } from "./client/objects/cluster-client.ts";
 import { connectCluster } from "./client/objects/connect-cluster.ts";
-import { connectStore } from "./client/store/connect-store.ts";
-import type { StoreClient } from "./client/store/store-client.ts";
 import {
   claimLocation,
   type ClusterLocation,

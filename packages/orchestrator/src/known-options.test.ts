@@ -1,7 +1,7 @@
+import { checkOptions, unknownOptionMessage } from "@sagong/base";
 import { expect, it } from "vitest";
 import { connectCluster, connectStore } from "./client/index.ts";
 import { startCluster, startStore } from "./index.ts";
-import { checkOptions, unknownOptionMessage } from "./known-options.ts";
 import { startCluster as startTestCluster } from "./testing/index.ts";
 
 /**

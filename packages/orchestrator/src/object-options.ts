@@ -1,6 +1,6 @@
 // Options for operations on a cluster's objects.
+import { checkOptions, checkSelectors, checkString, type OptionNames } from "@sagong/base";
 import type { UndoSinceOptions as PlanOptions } from "@sagong/client/objects";
-import { checkOptions, checkSelectors, checkString, type OptionNames } from "./known-options.ts";
 
 /** YAML or JSON text with one or more objects, or an object. */
 export type ManifestSource = string | object;

@@ -2,7 +2,13 @@
  * One store member in this process, as an object that starts and stops. Uses `startStore` of
  * `@sagong/kv` with defaults for port, disk, clock and random numbers.
  */
-import { createLogger, type LogRecord, silentLogger } from "@sagong/base";
+import {
+  createLogger,
+  type LogRecord,
+  type OptionNames,
+  silentLogger,
+  unknownOptionMessage,
+} from "@sagong/base";
 import { randomSeed, realClock } from "@sagong/base/real";
 import {
   type FlagName,
@@ -13,9 +19,7 @@ import {
   type StoreConfig,
 } from "@sagong/kv";
 import { createEtcdClient } from "@sagong/kv/client";
-import { createStoreClient } from "./client/store/create-store-client.ts";
-import type { StoreClient } from "./client/store/store-client.ts";
-import { type OptionNames, unknownOptionMessage } from "./known-options.ts";
+import { createStoreClient, type StoreClient } from "@sagong/kv/public-client";
 import { type StopReminder, stopReminder } from "./testing/stop-reminder.ts";
 
 /** Options of `startStore()`. */

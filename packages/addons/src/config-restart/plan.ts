@@ -1,5 +1,5 @@
 /** Decides whether a configuration change must restart a workload's pods. Pure. */
-import { CONFIGURATION_DIGEST } from "@sagong/api/extensions";
+import { CONFIGURATION_DIGEST } from "../annotations/index.ts";
 
 export interface Digests {
   readonly current: string;

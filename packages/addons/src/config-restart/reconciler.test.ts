@@ -1,7 +1,7 @@
 import { CONFIG_MAPS, DEPLOYMENTS, SECRETS } from "@sagong/api";
-import { CONFIGURATION_DIGEST, RESTART_ON_CHANGE } from "@sagong/api/extensions";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, expect, it } from "vitest";
+import { CONFIGURATION_DIGEST, RESTART_ON_CHANGE } from "../annotations/index.ts";
 import { digestsOf } from "./digests.ts";
 import { ConfigRestartController } from "./reconciler.ts";
 

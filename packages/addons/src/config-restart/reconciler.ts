@@ -14,7 +14,6 @@ import {
   SECRETS,
   STATEFUL_SETS,
 } from "@sagong/api";
-import { CONFIGURATION_DIGEST, RESTART_ON_CHANGE } from "@sagong/api/extensions";
 import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import { configNames } from "@sagong/api/types";
 import {
@@ -23,6 +22,7 @@ import {
   QueueController,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
+import { CONFIGURATION_DIGEST, RESTART_ON_CHANGE } from "../annotations/index.ts";
 import { digestsOf } from "./digests.ts";
 import { restartPatch } from "./plan.ts";
 

@@ -1,5 +1,5 @@
-import { ANONYMOUS_VOLUMES } from "@sagong/api/extensions";
 import { describe, expect, it } from "vitest";
+import { ANONYMOUS_VOLUMES } from "../annotations/index.ts";
 import { anonymousVolumesFolder } from "./anonymous-volumes.ts";
 
 const container = { name: "db", volumeMounts: [{ name: "mounted", mountPath: "/data" }] };

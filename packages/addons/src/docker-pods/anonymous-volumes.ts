@@ -1,7 +1,7 @@
 /** Reads the annotation `sagong.dev/anonymous-volumes`. Pure. */
 import { allContainers } from "@sagong/api";
-import { ANONYMOUS_VOLUMES } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
+import { ANONYMOUS_VOLUMES } from "../annotations/index.ts";
 import { readContainerAnnotation } from "./read-annotation.ts";
 
 const POD_INDEX = "apps.kubernetes.io/pod-index";

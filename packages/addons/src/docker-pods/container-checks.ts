@@ -1,18 +1,18 @@
 /** Starts Docker's health check and the wait for a port, for the containers that have them. */
 import {
-  HEALTH_CONDITION,
-  healthConditionFields,
-  healthOf,
-  parseWaitForPort,
-  WAIT_FOR_PORT,
-} from "@sagong/api/extensions";
-import {
   type CheckTarget,
   type ContainerCheck,
   msUntilStarted,
   type PodProbesDependencies,
   tcpConnect,
 } from "@sagong/node/for-add-ons";
+import {
+  HEALTH_CONDITION,
+  healthConditionFields,
+  healthOf,
+  parseWaitForPort,
+  WAIT_FOR_PORT,
+} from "../annotations/index.ts";
 import { healthCheckOf, isHealthy } from "./health-check.ts";
 import { HealthMonitor } from "./health-monitor.ts";
 import { PortWait } from "./port-wait.ts";

@@ -1,5 +1,14 @@
 /** Reads the annotations that give a container the settings of `docker run`. */
 import { ACCOUNT_FOLDER } from "@sagong/api";
+import type { Container, Pod } from "@sagong/api/gen/core-v1";
+import { isLoopback } from "@sagong/api/meta";
+import {
+  type AttemptContext,
+  type ContainerSettings,
+  notAppliedWarning,
+  type PodEvent,
+  writableMountPaths,
+} from "@sagong/node/for-add-ons";
 import {
   COPY_FROM_IMAGE,
   GROUP_ADD,
@@ -15,16 +24,7 @@ import {
   RUN_AS,
   SERVICE_REVISION,
   ULIMITS,
-} from "@sagong/api/extensions";
-import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { isLoopback } from "@sagong/api/meta";
-import {
-  type AttemptContext,
-  type ContainerSettings,
-  notAppliedWarning,
-  type PodEvent,
-  writableMountPaths,
-} from "@sagong/node/for-add-ons";
+} from "../annotations/index.ts";
 import { anonymousVolumesFolder } from "./anonymous-volumes.ts";
 import { dockerPolicyOf, dockerRestartAnnotations } from "./docker-restart.ts";
 import { healthAnnotations } from "./health-check.ts";

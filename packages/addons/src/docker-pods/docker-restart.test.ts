@@ -1,17 +1,17 @@
+import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
+import type { NodeContext } from "@sagong/node/for-add-ons";
+import type { ContainerState } from "@sagong/node/runtime";
+import { describe, expect, it } from "vitest";
+import { findInterruptedContainers } from "../../../node/src/agent/pod/interrupted-containers.ts";
+import { planPod } from "../../../node/src/agent/pod/plan-pod-actions.ts";
+import { podStatus } from "../../../node/src/agent/pod/pod-status.ts";
+import { observePod as observe } from "../../../node/src/agent/pod/testing/observe-pod.ts";
 import {
   RESTART_POLICY,
   RUN_REQUEST,
   serviceState,
   serviceStateText,
-} from "@sagong/api/extensions";
-import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
-import type { ContainerState } from "@sagong/node/runtime";
-import { describe, expect, it } from "vitest";
-import { findInterruptedContainers } from "../../../node/src/agent/pod/interrupted-containers.ts";
-import type { NodeContext } from "../../../node/src/agent/pod/node-context.ts";
-import { planPod } from "../../../node/src/agent/pod/plan-pod-actions.ts";
-import { podStatus } from "../../../node/src/agent/pod/pod-status.ts";
-import { observePod as observe } from "../../../node/src/agent/pod/testing/observe-pod.ts";
+} from "../annotations/index.ts";
 import { dockerDelayMs, dockerRestartAnnotations, dockerRestartsOf } from "./docker-restart.ts";
 
 const container = { name: "c", image: "i" };

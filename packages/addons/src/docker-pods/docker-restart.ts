@@ -2,15 +2,6 @@
  * Applies Docker's restart rules to pods with the annotation `sagong.dev/restart-policy`. The
  * counts are stored in container annotations, so they survive an agent restart. Pure.
  */
-import {
-  RESTART_POLICY,
-  RESTART_POLICY_FORMS,
-  type RestartPolicy,
-  restartPolicyOf,
-  RUN_REQUEST,
-  runRequestOf,
-  STOP_REQUEST,
-} from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import {
   BACKOFF_ANNOTATION,
@@ -19,6 +10,15 @@ import {
   type PodRestarts,
 } from "@sagong/node/for-add-ons";
 import { type ContainerState, RuntimeError } from "@sagong/node/runtime";
+import {
+  RESTART_POLICY,
+  RESTART_POLICY_FORMS,
+  type RestartPolicy,
+  restartPolicyOf,
+  RUN_REQUEST,
+  runRequestOf,
+  STOP_REQUEST,
+} from "../annotations/index.ts";
 
 /**
  * Number of consecutive restarts caused by the container's own exit. A start for any other reason

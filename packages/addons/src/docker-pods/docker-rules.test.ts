@@ -1,6 +1,6 @@
-import { RESTART_POLICY, SERVICE_REVISION } from "@sagong/api/extensions";
 import { expect, it } from "vitest";
 import { containerSecurity } from "../../../node/src/agent/pod/security-context.ts";
+import { RESTART_POLICY, SERVICE_REVISION } from "../annotations/index.ts";
 import { dockerIsolationOf } from "./container-settings.ts";
 import { DOCKER_RULES } from "./docker-rules.ts";
 

@@ -1,4 +1,5 @@
 /** Docker's rules for the pods that ask for them in their annotations, as those of Compose do. */
+import { type PodRules, UpgradeError } from "@sagong/node/for-add-ons";
 import {
   annotatedHostname,
   EXEC_AS,
@@ -9,8 +10,7 @@ import {
   parseHostGateway,
   PEERS_SUBDOMAIN,
   restartPolicyOf,
-} from "@sagong/api/extensions";
-import { type PodRules, UpgradeError } from "@sagong/node/for-add-ons";
+} from "../annotations/index.ts";
 import { startDockerChecks } from "./container-checks.ts";
 import { dockerSettingsOf } from "./container-settings.ts";
 import { dockerRestartsOf } from "./docker-restart.ts";

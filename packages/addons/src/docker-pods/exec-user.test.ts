@@ -1,7 +1,7 @@
 import { NODE_ADD_ONS } from "@sagong/addons/node";
-import { EXEC_AS, RESTART_POLICY } from "@sagong/api/extensions";
 import { expect, it } from "vitest";
 import { splitExecUser } from "../../../node/src/agent/server/streams/split-exec-user.ts";
+import { EXEC_AS, RESTART_POLICY } from "../annotations/index.ts";
 
 const { podRules } = NODE_ADD_ONS;
 const WORDS = [`${EXEC_AS}root`, "id"];

@@ -1,8 +1,8 @@
 /** Reads the annotation `sagong.dev/volume-owners`. Pure. */
-import { type FileOwner, parseVolumeOwners, VOLUME_OWNERS } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import { VolumeError } from "@sagong/node/for-add-ons";
+import { type FileOwner, parseVolumeOwners, VOLUME_OWNERS } from "../annotations/index.ts";
 
 /** Caches the result, so that each version of a pod is parsed once rather than once per volume. */
 const PARSED = new WeakMap<Pod, ReadonlyMap<string, FileOwner> | undefined>();

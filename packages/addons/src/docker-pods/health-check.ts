@@ -2,13 +2,6 @@
  * Docker-style health checks for pods with the annotation `sagong.dev/health-check`. Decides which
  * command runs when, and what its results mean. Pure.
  */
-import {
-  type Health,
-  HEALTH_CHECK,
-  HEALTH_DEFAULTS,
-  type HealthSettings,
-  parseHealthCheck,
-} from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import {
   type ImageHealthCheck,
@@ -17,6 +10,13 @@ import {
   type RuntimeImage,
 } from "@sagong/node/for-add-ons";
 import type { ContainerState } from "@sagong/node/runtime";
+import {
+  type Health,
+  HEALTH_CHECK,
+  HEALTH_DEFAULTS,
+  type HealthSettings,
+  parseHealthCheck,
+} from "../annotations/index.ts";
 import { readContainerAnnotation } from "./read-annotation.ts";
 
 /** The complete check, stored with the container for the next agent. */

@@ -1,10 +1,10 @@
-import { type Health, HEALTH_CHECK, HEALTH_DEFAULTS } from "@sagong/api/extensions";
 import type { Pod, Probe } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
 import { advanceClock } from "@sagong/insight/fork";
 import type { ContainerRuntime, ContainerState } from "@sagong/node/runtime";
 import { describe, expect, it } from "vitest";
 import { imageHealthCheck } from "../../../node/src/agent/runtime/oci/images/image-health-check.ts";
+import { type Health, HEALTH_CHECK, HEALTH_DEFAULTS } from "../annotations/index.ts";
 import { healthAnnotations, type HealthCheck, healthCheckOf } from "./health-check.ts";
 import { HealthMonitor } from "./health-monitor.ts";
 

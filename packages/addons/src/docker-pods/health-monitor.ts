@@ -6,10 +6,10 @@
  * rare: database images first run a temporary server, which frequent checks would mistake for the
  * real one.
  */
-import { type Health, HEALTH_DEFAULTS } from "@sagong/api/extensions";
 import type { Clock, Timer } from "@sagong/base";
 import { type Outcome, runCheckCommand } from "@sagong/node/for-add-ons";
 import type { ContainerRuntime } from "@sagong/node/runtime";
+import { type Health, HEALTH_DEFAULTS } from "../annotations/index.ts";
 import {
   applyOutcome,
   checkDelayMs,

@@ -1,9 +1,9 @@
 /** Tests annotations of the maximum size. A worse-than-linear algorithm would take minutes. */
-import { GROUP_ADD, VOLUME_OWNERS } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
 import { containerUser } from "../../../node/src/agent/pod/security-context.ts";
 import { imageUser } from "../../../node/src/agent/runtime/oci/spec/image-user.ts";
+import { GROUP_ADD, VOLUME_OWNERS } from "../annotations/index.ts";
 import { dockerIsolationOf } from "./container-settings.ts";
 import { fileOwnerOf } from "./file-owner.ts";
 

@@ -1,8 +1,8 @@
-import { parseWaitForPort } from "@sagong/api/extensions";
 import { VirtualClock } from "@sagong/base";
 import { advanceClock } from "@sagong/insight/fork";
+import type { Listener } from "@sagong/node/for-add-ons";
 import { expect, it } from "vitest";
-import type { Listener } from "../../../node/src/agent/runtime/model/port-holders.ts";
+import { parseWaitForPort } from "../annotations/index.ts";
 import { PortWait, portWaitAnnotations } from "./port-wait.ts";
 
 function startWait(text: string) {

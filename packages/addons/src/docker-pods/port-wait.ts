@@ -2,17 +2,17 @@
  * Waits until a container listens, for pods with the annotation `sagong.dev/wait-for-port`. Unlike a
  * probe, it checks several times per second, and ends with its first success. Owns its timer.
  */
+import type { Container, Pod } from "@sagong/api/gen/core-v1";
+import { isLoopback } from "@sagong/api/meta";
+import { type Clock, errorText, hostAndPort, type Timer } from "@sagong/base";
+import type { Listener } from "@sagong/node/for-add-ons";
 import {
   type AwaitedPorts,
   OPTIONAL_PORT_WAIT_MS,
   parseWaitForPort,
   WAIT_FOR_PORT,
   waitForPortText,
-} from "@sagong/api/extensions";
-import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { isLoopback } from "@sagong/api/meta";
-import { type Clock, errorText, hostAndPort, type Timer } from "@sagong/base";
-import type { Listener } from "@sagong/node/for-add-ons";
+} from "../annotations/index.ts";
 import { readContainerAnnotation } from "./read-annotation.ts";
 
 export interface PortWaitDependencies {

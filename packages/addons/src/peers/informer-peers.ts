@@ -1,8 +1,8 @@
 /** Finds the pods with the annotation `sagong.dev/names` in an informer. */
-import { NAMES } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { IndexDefinition, Informer } from "@sagong/client/informer";
 import { BY_SENDER_ADDRESS, hasAddress } from "@sagong/network/dns";
+import { NAMES } from "../annotations/index.ts";
 import { type Peer, type PeerDirectory, peerOf } from "./peer.ts";
 
 /** Each version of a pod is parsed once. */

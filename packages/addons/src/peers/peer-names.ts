@@ -13,8 +13,8 @@
  * PN3 A pod's names lead to its Service only for other pods. A program can reach itself by name
  *     before it is ready.
  */
-import { PEERS_SUBDOMAIN, REPLICA_SUFFIX } from "@sagong/api/extensions";
 import type { Directory } from "@sagong/network/dns";
+import { PEERS_SUBDOMAIN, REPLICA_SUFFIX } from "../annotations/index.ts";
 import type { Peer, PeerDirectory } from "./peer.ts";
 
 /** Maximum number of addresses in an answer. */

@@ -1,16 +1,16 @@
 /** Extracts the DNS data of a pod that has the annotation `sagong.dev/names`. Pure. */
+import { NAMES_SERVICE } from "@sagong/api/extensions";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { hasEnded } from "@sagong/api/types";
 import {
   annotatedHostname,
   LINKS,
   NAMES,
-  NAMES_SERVICE,
   namesAnnotationError,
   type NetworkNames,
   parseLinks,
   parseNames,
-} from "@sagong/api/extensions";
-import type { Pod } from "@sagong/api/gen/core-v1";
-import { hasEnded } from "@sagong/api/types";
+} from "../annotations/index.ts";
 
 export interface Peer {
   readonly uid: string;

@@ -3,7 +3,6 @@
  * caller checks all content against its digest.
  */
 import type { IncomingMessage } from "node:http";
-import { imageActionPath } from "@sagong/api/extensions";
 import { type Clock, errorText } from "@sagong/base";
 import { type AgentAddress, type NodeClient, requestAgent } from "@sagong/client/agent";
 import {
@@ -14,6 +13,7 @@ import {
   readResponseBody,
 } from "@sagong/node/for-add-ons";
 import { ImageError } from "@sagong/node/images";
+import { imageActionPath } from "../annotations/index.ts";
 
 export interface NodeSourceDependencies {
   readonly clock: Clock;

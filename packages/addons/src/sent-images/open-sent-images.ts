@@ -1,6 +1,6 @@
-import { imageActionPath } from "@sagong/api/extensions";
 import type { AgentContext, NodeService } from "@sagong/node/for-add-ons";
 import { RuntimeError } from "@sagong/node/runtime";
+import { imageActionPath } from "../annotations/index.ts";
 import { failureCause, failureText } from "./failure-text.ts";
 import { SentImages } from "./sent-images.ts";
 import { serveImages } from "./serve-images.ts";

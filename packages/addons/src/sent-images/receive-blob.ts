@@ -4,10 +4,10 @@
  */
 import { type Readable, pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
-import type { MissingBlob } from "@sagong/api/extensions";
 import { type Clock, errorText } from "@sagong/base";
 import type { IncomingBlob } from "@sagong/node/for-add-ons";
 import { ImageError, type ImageStore } from "@sagong/node/images";
+import type { MissingBlob } from "../annotations/index.ts";
 
 export interface BlobUpload extends MissingBlob {
   /** The content from `offset` on. */

@@ -8,14 +8,7 @@
  */
 import type { Readable } from "node:stream";
 import { ifFound, NAMESPACES } from "@sagong/api";
-import {
-  isExpiredImage,
-  isKeptImage,
-  type MissingBlob,
-  parseSentImage,
-  type SentBlob,
-  type SentImageCause,
-} from "@sagong/api/extensions";
+import { parseSentImage, type SentImageCause } from "@sagong/api/extensions";
 import type { Namespace } from "@sagong/api/gen/core-v1";
 import type { Clock, Random } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
@@ -29,6 +22,12 @@ import {
 } from "@sagong/node/for-add-ons";
 import { hostPlatform, ImageError, type ImageStore, platformText } from "@sagong/node/images";
 import type { ContainerRuntime } from "@sagong/node/runtime";
+import {
+  isExpiredImage,
+  isKeptImage,
+  type MissingBlob,
+  type SentBlob,
+} from "../annotations/index.ts";
 import { failureText, SentImageError } from "./failure-text.ts";
 import { findHolders } from "./find-holders.ts";
 import { type BlobUpload, receiveBlob } from "./receive-blob.ts";

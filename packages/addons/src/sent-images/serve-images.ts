@@ -4,19 +4,18 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { pipeline } from "node:stream/promises";
+import { parseSentImage, SENT_IMAGES_HOST } from "@sagong/api/extensions";
+import { type Clock, isRecord, limitJsonDepth, type Timer } from "@sagong/base";
+import { readStream } from "@sagong/base/real";
+import { checkDigest, type ImageErrorReason } from "@sagong/node/for-add-ons";
+import { ImageError } from "@sagong/node/images";
 import {
   type FetchResult,
   IMAGE_ACTIONS,
   type ImageAction,
   imageActionOf,
-  parseSentImage,
-  SENT_IMAGES_HOST,
   type SentBlob,
-} from "@sagong/api/extensions";
-import { type Clock, isRecord, limitJsonDepth, type Timer } from "@sagong/base";
-import { readStream } from "@sagong/base/real";
-import { checkDigest, type ImageErrorReason } from "@sagong/node/for-add-ons";
-import { ImageError } from "@sagong/node/images";
+} from "../annotations/index.ts";
 import { failureText, isDiskFull } from "./failure-text.ts";
 import type { SentImages } from "./sent-images.ts";
 

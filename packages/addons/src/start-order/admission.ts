@@ -3,10 +3,10 @@
  * has the annotation's name. The controller manager removes the gate when the awaited workloads
  * have started.
  */
-import { parseWaitFor, WAIT_FOR } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { admissionForbidden, type AdmissionPlugin } from "@sagong/apiserver";
 import { errorText } from "@sagong/base";
+import { parseWaitFor, WAIT_FOR } from "../annotations/index.ts";
 
 export const START_ORDER: AdmissionPlugin = {
   name: "StartOrder",

@@ -1,8 +1,8 @@
 /** Decides whether the workloads that a pod waits for have started. Pure. */
-import type { AwaitedWorkload } from "@sagong/api/extensions";
 import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
+import type { AwaitedWorkload } from "../annotations/index.ts";
 
 /**
  * The workloads that share one name. A field is undefined if no workload of that kind has the name.

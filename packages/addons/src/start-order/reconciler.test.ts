@@ -1,8 +1,8 @@
 import { DEPLOYMENTS, JOBS, PODS } from "@sagong/api";
-import { WAIT_FOR } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, expect, it } from "vitest";
+import { WAIT_FOR } from "../annotations/index.ts";
 import { StartOrderController } from "./reconciler.ts";
 
 let cluster: ControllerCluster;

@@ -14,14 +14,6 @@ import {
   PODS,
   STATEFUL_SETS,
 } from "@sagong/api";
-import {
-  type AwaitedWorkload,
-  findDependencyFailures,
-  hasStarted,
-  isWaitingForWorkloads,
-  parseWaitFor,
-  WAIT_FOR,
-} from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { matchesLabels } from "@sagong/api/selectors";
 import {
@@ -30,6 +22,14 @@ import {
   patchIfUnchanged,
   QueueController,
 } from "@sagong/client/controller";
+import {
+  type AwaitedWorkload,
+  findDependencyFailures,
+  hasStarted,
+  isWaitingForWorkloads,
+  parseWaitFor,
+  WAIT_FOR,
+} from "../annotations/index.ts";
 import { hasJobFailed, isFulfilled } from "./plan.ts";
 
 export class StartOrderController extends QueueController {

@@ -1,3 +1,4 @@
+import { WAIT_FOR } from "@sagong/addons/annotations";
 import { API_SERVER_ADD_ONS } from "@sagong/addons/apiserver";
 import {
   CONFIG_MAPS,
@@ -11,7 +12,6 @@ import {
   RUNTIME_CLASSES,
   SERVICES,
 } from "@sagong/api";
-import { WAIT_FOR } from "@sagong/api/extensions";
 import type { Pod, PodSpec } from "@sagong/api/gen/core-v1";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";

@@ -5,8 +5,8 @@
  * also describes it.
  */
 import { createHash } from "node:crypto";
+import { isStopRequested, SERVICE_REVISION, serviceState } from "@sagong/addons/annotations";
 import { type KubeObject, PODS, qualifiedResource, type Resource } from "@sagong/api";
-import { isStopRequested, SERVICE_REVISION, serviceState } from "@sagong/api/extensions";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";

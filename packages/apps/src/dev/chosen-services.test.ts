@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { WAIT_FOR } from "@sagong/api/extensions";
+import { WAIT_FOR } from "@sagong/addons/annotations";
 import type { Io } from "@sagong/base/terminal";
 import { afterAll, expect, it } from "vitest";
 import { loadProject } from "../project/load-project.ts";

@@ -1,5 +1,5 @@
 /** Reduces a compose project to the services that a command starts. */
-import { parseWaitFor, WAIT_FOR, waitForText } from "@sagong/api/extensions";
+import { parseWaitFor, WAIT_FOR, waitForText } from "@sagong/addons/annotations";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { Manifest } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";

@@ -1,6 +1,6 @@
 /** Adapts a workload of a compose project for development. Pure. */
+import { ANONYMOUS_VOLUMES, UPDATED_FILES } from "@sagong/addons/annotations";
 import type { KubeObject } from "@sagong/api";
-import { ANONYMOUS_VOLUMES, UPDATED_FILES } from "@sagong/api/extensions";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Container, PodTemplateSpec, Volume } from "@sagong/api/gen/core-v1";
 import type { StagedFiles } from "./watch/copy-path.ts";

@@ -3,8 +3,9 @@
  * only its published ports, and its services in networks that they share.
  */
 import { existsSync } from "node:fs";
+import { NAMES, parseNames } from "@sagong/addons/annotations";
 import { type KubeObject, NODES } from "@sagong/api";
-import { NAMES, parseNames, REAL_NODES } from "@sagong/api/extensions";
+import { REAL_NODES } from "@sagong/api/extensions";
 import { crc32c, encodeUtf8 } from "@sagong/base";
 import { IS_LINUX } from "@sagong/base/real";
 import type { Manifest } from "@sagong/client/objects";

@@ -3,13 +3,13 @@
  * Other changes that occur during a deployment are collected for the next deployment.
  */
 import { basename, dirname, join } from "node:path";
-import { isApiError, PODS } from "@sagong/api";
 import {
   type FileUpdate,
   UPDATED_FILES,
   updatedFilesText,
   UPDATES_MAX,
-} from "@sagong/api/extensions";
+} from "@sagong/addons/annotations";
+import { isApiError, PODS } from "@sagong/api";
 import { errorText } from "@sagong/base";
 import { aborted } from "@sagong/base/terminal";
 import { execInPod, type Manifest } from "@sagong/client/objects";

@@ -3,7 +3,7 @@
  * requests to the same host, so that published ports and unchanged containers stay as they are.
  */
 import { isDeepStrictEqual } from "node:util";
-import { ANONYMOUS_VOLUMES } from "@sagong/api/extensions";
+import { ANONYMOUS_VOLUMES } from "@sagong/addons/annotations";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { type Io, withoutStyles } from "@sagong/base/terminal";
 import type { Manifest } from "@sagong/client/objects";

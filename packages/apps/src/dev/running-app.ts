@@ -3,8 +3,8 @@
  * and the logs of all services. All reports are based on one watch of the pods.
  */
 import { isDeepStrictEqual } from "node:util";
+import { serviceState } from "@sagong/addons/annotations";
 import { PODS } from "@sagong/api";
-import { serviceState } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { delay, errorText, hostAndPort } from "@sagong/base";
 import { type Activity, errStyleOf, withActivity } from "@sagong/base/terminal";

@@ -2,7 +2,7 @@
  * Remembers the last explanation for each compose service. Editing the file and then running `up`
  * deploys the service twice, but its failure should be explained only once. Pure.
  */
-import { SERVICE_REVISION } from "@sagong/api/extensions";
+import { SERVICE_REVISION } from "@sagong/addons/annotations";
 import type { Answer } from "@sagong/insight/why";
 import { templateOf } from "../project/pod-template.ts";
 import type { App } from "../project/project-apps.ts";

@@ -1,6 +1,6 @@
 /** Finds out who makes a release, and from which commit. */
 import { hostname } from "node:os";
-import type { ReleaseSummary } from "@sagong/api/extensions";
+import type { ReleaseSummary } from "@sagong/addons/annotations";
 import type { Io } from "@sagong/base/terminal";
 import { CommandError, runForOutput } from "@sagong/client/session";
 

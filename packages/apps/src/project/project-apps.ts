@@ -1,6 +1,6 @@
 /** The workloads of a project in the cluster, and their pods. */
+import { SERVICE_REVISION } from "@sagong/addons/annotations";
 import { type KubeObject, qualifiedResource } from "@sagong/api";
-import { SERVICE_REVISION } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { matchesLabels } from "@sagong/api/selectors";

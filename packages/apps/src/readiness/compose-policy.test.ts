@@ -1,5 +1,5 @@
+import { HEALTH_CONDITION, RESTART_POLICY, WAIT_FOR } from "@sagong/addons/annotations";
 import { DEPLOYMENTS, JOBS } from "@sagong/api";
-import { HEALTH_CONDITION, RESTART_POLICY, WAIT_FOR } from "@sagong/api/extensions";
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
 import { createStabilityCheck, type Observation } from "@sagong/client/objects";

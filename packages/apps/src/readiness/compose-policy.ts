@@ -1,10 +1,6 @@
 /** Decides whether the start of a compose service has succeeded or failed. Pure. */
-import {
-  HOST_PROCESS_FORBIDDEN,
-  POD_NETWORK_MISSING,
-  isStopRequested,
-  serviceState,
-} from "@sagong/api/extensions";
+import { isStopRequested, serviceState } from "@sagong/addons/annotations";
+import { HOST_PROCESS_FORBIDDEN, POD_NETWORK_MISSING } from "@sagong/api/extensions";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Observation } from "@sagong/client/objects";

@@ -1,5 +1,5 @@
 /** Recognizes pods that will not become ready without the user's help. Pure. */
-import { healthOf, isStopRequested } from "@sagong/api/extensions";
+import { healthOf, isStopRequested } from "@sagong/addons/annotations";
 import type { Pod } from "@sagong/api/gen/core-v1";
 
 export type PodProblem =

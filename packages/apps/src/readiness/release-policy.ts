@@ -1,6 +1,6 @@
 /** Decides from one look at a workload and its new pods whether its part of a release is done. Pure. */
+import { hasFinished, serviceState } from "@sagong/addons/annotations";
 import { type KubeObject, qualifiedResource } from "@sagong/api";
-import { hasFinished, serviceState } from "@sagong/api/extensions";
 import type { Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Observation } from "@sagong/client/objects";

@@ -1,4 +1,4 @@
-import { serviceStateText } from "@sagong/api/extensions";
+import { serviceStateText } from "@sagong/addons/annotations";
 import { podProblemText } from "./pod-problem.ts";
 import type { Verdict } from "./verdict.ts";
 

@@ -1,5 +1,5 @@
 /** The input and the result of `judgeReadiness()`. */
-import type { ServiceState } from "@sagong/api/extensions";
+import type { ServiceState } from "@sagong/addons/annotations";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodProblem } from "./pod-problem.ts";
 

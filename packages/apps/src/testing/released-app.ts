@@ -1,6 +1,6 @@
 /** Small objects for tests of releases. */
+import { WAIT_FOR } from "@sagong/addons/annotations";
 import type { KubeObject } from "@sagong/api";
-import { WAIT_FOR } from "@sagong/api/extensions";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 
 export interface TestWorkload {

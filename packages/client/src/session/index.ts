@@ -16,7 +16,6 @@ export {
   withImpersonation,
 } from "./open-session.ts";
 export { type FileFlags, readManifests, readTargets, requireFiles } from "./read-manifests.ts";
-export { RELEASE_CONTENT_BYTES_MAX, unpackReleaseContent } from "./release-content.ts";
 export { runForOutput } from "./run-for-output.ts";
 export { withSignal } from "./with-signal.ts";
 export { withTimeout } from "./with-timeout.ts";

@@ -1,5 +1,5 @@
 /** Reads `depends_on`. The loader has added the entries that `links` and other keys imply. Pure. */
-import type { AwaitedWorkload, WaitCondition } from "@sagong/api/extensions";
+import type { AwaitedWorkload, WaitCondition } from "@sagong/addons/annotations";
 import { type Fields, unexpectedValueError } from "../source/fields.ts";
 
 const CONDITIONS: Readonly<Record<string, WaitCondition>> = {

@@ -3,7 +3,7 @@
  * its command. A liveness probe would be wrong: Docker does not restart an unhealthy container, but
  * only delays the services that depend on it.
  */
-import { HEALTH_DEFAULTS, type HealthSettings } from "@sagong/api/extensions";
+import { HEALTH_DEFAULTS, type HealthSettings } from "@sagong/addons/annotations";
 import type { Probe } from "@sagong/api/gen/core-v1";
 import { parseDurationMs } from "@sagong/base";
 import { type Fields, unexpectedValueError } from "../source/fields.ts";

@@ -1,5 +1,5 @@
 /** Converts `configs` and `secrets` of a service to files in its container. */
-import { parseIdOrName } from "@sagong/api/extensions";
+import { parseIdOrName } from "@sagong/addons/annotations";
 import { dataKey, readDataFiles } from "../source/data-files.ts";
 import { Fields, memberPath, unexpectedValueError } from "../source/fields.ts";
 import { dnsLabel } from "../source/object-names.ts";

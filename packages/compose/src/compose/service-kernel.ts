@@ -1,5 +1,10 @@
 /** Converts the settings that concern the kernel: shared namespaces, sysctls, ulimits and the runtime. Pure. */
-import { isNetworkSysctl, NETWORK_SYSCTLS, parseUlimits, ULIMITS } from "@sagong/api/extensions";
+import {
+  isNetworkSysctl,
+  NETWORK_SYSCTLS,
+  parseUlimits,
+  ULIMITS,
+} from "@sagong/addons/annotations";
 import type { Sysctl } from "@sagong/api/gen/core-v1";
 import { dnsSubdomainError } from "@sagong/api/meta";
 import { SAFE_SYSCTLS } from "@sagong/api/types";

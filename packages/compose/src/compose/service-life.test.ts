@@ -1,4 +1,4 @@
-import { HEALTH_CHECK, RESTART_POLICY, WAIT_FOR } from "@sagong/api/extensions";
+import { HEALTH_CHECK, RESTART_POLICY, WAIT_FOR } from "@sagong/addons/annotations";
 import { describe, expect, it } from "vitest";
 import { container, importInMemory } from "../testing/imported.ts";
 

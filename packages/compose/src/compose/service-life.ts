@@ -1,5 +1,5 @@
 /** Converts the restart policy of a service. Pure. */
-import { parseRestartPolicy, type RestartPolicy } from "@sagong/api/extensions";
+import { parseRestartPolicy, type RestartPolicy } from "@sagong/addons/annotations";
 import { type Fields, unexpectedValueError } from "../source/fields.ts";
 import type { Workload } from "../workload.ts";
 import type { NamedService } from "./compose-context.ts";

@@ -4,7 +4,7 @@
  * Mounted source code is omitted if the image is built from it. All other paths remain host paths
  * on the node.
  */
-import { IMAGE_VOLUMES } from "@sagong/api/extensions";
+import { IMAGE_VOLUMES } from "@sagong/addons/annotations";
 import type { Volume } from "@sagong/api/gen/core-v1";
 import { dataKey, dataSetOf, readDataFiles } from "../source/data-files.ts";
 import { type Fields, unexpectedValueError } from "../source/fields.ts";

@@ -14,7 +14,7 @@ import {
   namesText,
   PEER_NAME_FORM,
   REPLICA_SUFFIX,
-} from "@sagong/api/extensions";
+} from "@sagong/addons/annotations";
 import { parseIp } from "@sagong/api/meta";
 import { type Fields, unexpectedValueError } from "../source/fields.ts";
 import { ImportError } from "../source/import-error.ts";

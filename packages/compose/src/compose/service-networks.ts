@@ -1,5 +1,5 @@
 /** Finds the networks of a project's services, and the services that cannot reach each other. Pure. */
-import { isPeerName, PEER_NAME_FORM } from "@sagong/api/extensions";
+import { isPeerName, PEER_NAME_FORM } from "@sagong/addons/annotations";
 import { crc32c, encodeUtf8 } from "@sagong/base";
 import { Fields, unexpectedValueError } from "../source/fields.ts";
 import type { ComposeContext } from "./compose-context.ts";

@@ -2,7 +2,7 @@
  * Converts `user` and `group_add` of a service. Ids become fields of a securityContext. Names become
  * annotations, because only the node can read the image's /etc/passwd and /etc/group.
  */
-import { GROUP_ADD, parseIdOrName, RUN_AS, type UserAndGroup } from "@sagong/api/extensions";
+import { GROUP_ADD, parseIdOrName, RUN_AS, type UserAndGroup } from "@sagong/addons/annotations";
 import { type Fields, unexpectedValueError } from "../source/fields.ts";
 
 /** Returns the ids for the container's securityContext. */

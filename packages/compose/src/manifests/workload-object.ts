@@ -2,15 +2,15 @@
 import {
   COPY_FROM_IMAGE,
   type FileOwner,
-  VOLUME_OWNERS,
-  volumeOwnersText,
   HEALTH_CHECK,
   healthCheckText,
   RESTART_POLICY,
   restartPolicyText,
+  VOLUME_OWNERS,
+  volumeOwnersText,
   WAIT_FOR,
   waitForText,
-} from "@sagong/api/extensions";
+} from "@sagong/addons/annotations";
 import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { CronJob, Job, JobSpec } from "@sagong/api/gen/batch-v1";
 import type { Container, EnvVar, PodTemplateSpec, Probe, Volume } from "@sagong/api/gen/core-v1";

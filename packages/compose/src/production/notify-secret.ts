@@ -1,5 +1,5 @@
 /** Converts `x-notify` to a Secret. Pure. */
-import { NOTIFY_SECRET } from "@sagong/api/extensions";
+import { NOTIFY_SECRET } from "@sagong/addons/annotations";
 import type { ComposeProject } from "../compose/load-project.ts";
 import { Fields } from "../source/fields.ts";
 import { ImportError } from "../source/import-error.ts";

@@ -1,10 +1,6 @@
 /** Changes the workloads of a Compose project, so that they serve through releases and failures. */
-import {
-  NAMES_SERVICE,
-  STAYS_ON_FULL_DISK,
-  WAIT_FOR_PORT,
-  waitForPortText,
-} from "@sagong/api/extensions";
+import { WAIT_FOR_PORT, waitForPortText } from "@sagong/addons/annotations";
+import { NAMES_SERVICE, STAYS_ON_FULL_DISK } from "@sagong/api/extensions";
 import type { Toleration, TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
 import { usualPortOf, withAddresses } from "../addresses.ts";
 import type { ProductionSettings } from "../compose/compose-context.ts";

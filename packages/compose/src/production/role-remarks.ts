@@ -1,5 +1,5 @@
 /** Tells the user what a release and the loss of a server do to a service. Pure. */
-import { OPTIONAL_PORT_WAIT_MS } from "@sagong/api/extensions";
+import { OPTIONAL_PORT_WAIT_MS } from "@sagong/addons/annotations";
 import { shortImageName } from "../addresses.ts";
 import type { Remarks } from "../source/remarks.ts";
 import type { Workload } from "../workload.ts";

@@ -2,7 +2,7 @@
  * Finds out which services call which. A Compose file does not say so, but the addresses in its
  * settings and in the configuration of proxies do. Pure except for the files that it reads.
  */
-import { NAMES, parseNames } from "@sagong/api/extensions";
+import { NAMES, parseNames } from "@sagong/addons/annotations";
 import { decodeUtf8 } from "@sagong/base";
 import { textsOf } from "../addresses.ts";
 import { isRemoteContext } from "../build.ts";

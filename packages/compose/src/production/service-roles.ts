@@ -2,12 +2,8 @@
  * Decides how many copies of each service run, and how a release replaces them. A service gets
  * more copies only if there is evidence that it answers web requests and keeps no data. Pure.
  */
-import {
-  AWAITED_PORTS_MAX,
-  type AwaitedPorts,
-  JOIN_NETWORK,
-  OFFER_NETWORK,
-} from "@sagong/api/extensions";
+import { AWAITED_PORTS_MAX, type AwaitedPorts } from "@sagong/addons/annotations";
+import { JOIN_NETWORK, OFFER_NETWORK } from "@sagong/api/extensions";
 import { usualPortOf } from "../addresses.ts";
 import type { Mount, Workload } from "../workload.ts";
 import type { ServiceCall } from "./service-calls.ts";

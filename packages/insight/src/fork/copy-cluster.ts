@@ -1,4 +1,5 @@
 /** Copies from a server the objects that its controllers, scheduler and admission work with. */
+import { RESTART_ON_CHANGE } from "@sagong/addons/annotations";
 import {
   type ApiError,
   CONFIG_MAPS,
@@ -45,7 +46,6 @@ import {
   STATEFUL_SETS,
   STORAGE_CLASSES,
 } from "@sagong/api";
-import { RESTART_ON_CHANGE } from "@sagong/api/extensions";
 import type { ValidatingAdmissionPolicy } from "@sagong/api/gen/admissionregistration-v1";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import {

@@ -2,9 +2,9 @@
  * Uses containers that fail now to predict failures of new pods. A fork runs no programs and pulls
  * no images, so it cannot detect such failures itself. Pure.
  */
+import { CONFIGURATION_DIGEST } from "@sagong/addons/annotations";
 import type { Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
-import { CONFIGURATION_DIGEST } from "@sagong/api/extensions";
 import type { Container, ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 import { type Answer, nameOf, problemAnswer } from "../why/answer.ts";
 

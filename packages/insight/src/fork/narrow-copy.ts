@@ -2,6 +2,7 @@
  * Fits a copy to one change. Apps that the change cannot affect are set aside: the scheduler and
  * `why` see them, but no controller works on them. Secrets and roles are added if they are needed.
  */
+import { RESTART_ON_CHANGE, WAIT_FOR } from "@sagong/addons/annotations";
 import {
   keyText,
   type KubeObject,
@@ -10,7 +11,6 @@ import {
   ROOT_CA_NAME,
   SECRETS,
 } from "@sagong/api";
-import { RESTART_ON_CHANGE, WAIT_FOR } from "@sagong/api/extensions";
 import type { ValidatingAdmissionPolicy } from "@sagong/api/gen/admissionregistration-v1";
 import { referencesOf } from "../references/references-of.ts";
 import {

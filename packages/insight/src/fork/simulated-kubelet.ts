@@ -3,8 +3,8 @@
  * end after one second. The pods of a Job keep running, unless other pods wait for the Job or it
  * comes from a Compose project. Those succeed at once.
  */
+import { pendingWorkloadsOf, restartPolicyOf } from "@sagong/addons/annotations";
 import { CONFIG_MAPS, isApiError, keyOf, NODES, PODS, SECRETS, type Stored } from "@sagong/api";
-import { pendingWorkloadsOf, restartPolicyOf } from "@sagong/api/extensions";
 import type { Container, ContainerStatus, Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { hasEnded, isReady } from "@sagong/api/types";

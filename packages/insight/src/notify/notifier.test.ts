@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { deliveriesOf, NOTIFY_SECRET } from "@sagong/addons/annotations";
 import {
   CRON_JOBS,
   EVENTS,
@@ -19,8 +20,6 @@ import {
   BACKUP,
   backupCondition,
   type BackupState,
-  deliveriesOf,
-  NOTIFY_SECRET,
   RELEASE,
   RELEASED_BY,
 } from "@sagong/api/extensions";

@@ -7,8 +7,8 @@
  * N3 A record that the store refuses stays in memory. A new sender leaves the old one time to write it.
  */
 import { setMaxListeners } from "node:events";
+import { type Deliveries, deliveriesOf, NOTIFIED, NOTIFY_SECRET } from "@sagong/addons/annotations";
 import { LEASES, SECRETS } from "@sagong/api";
-import { type Deliveries, deliveriesOf, NOTIFIED, NOTIFY_SECRET } from "@sagong/api/extensions";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger } from "@sagong/base";

@@ -1,5 +1,5 @@
 /** Decides which problems are sent now, and which records are still needed. Pure. */
-import type { Deliveries, Delivery } from "@sagong/api/extensions";
+import type { Deliveries, Delivery } from "@sagong/addons/annotations";
 import type { Answer } from "../why/answer.ts";
 
 export interface Problem {

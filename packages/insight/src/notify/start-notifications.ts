@@ -1,6 +1,6 @@
 /** Runs beside the controller manager. Loads the notifier when the first project has a webhook. */
+import { NOTIFY_SECRET } from "@sagong/addons/annotations";
 import { SECRETS } from "@sagong/api";
-import { NOTIFY_SECRET } from "@sagong/api/extensions";
 import { errorText, sleep } from "@sagong/base";
 import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";

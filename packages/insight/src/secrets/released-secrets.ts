@@ -1,8 +1,8 @@
 /** Unpacks the record of a release. Only the Secrets in a record are secret, not its dates and texts. */
+import { unpackReleaseContent } from "@sagong/addons/release-content";
 import { RELEASE } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { isRecord } from "@sagong/base";
-import { unpackReleaseContent } from "@sagong/client/session";
 
 /** The Secrets that a release has applied. Undefined for any other Secret, and for a damaged record. */
 export function releasedSecretsOf(secret: Secret): readonly Secret[] | undefined {

@@ -1,6 +1,6 @@
 /** A change in one line. Pure. */
+import { SERVICE_REVISION, TEMPLATE_DIGEST } from "@sagong/addons/annotations";
 import type { Resource } from "@sagong/api";
-import { SERVICE_REVISION, TEMPLATE_DIGEST } from "@sagong/api/extensions";
 import { fieldChangeText } from "@sagong/api/patch";
 import type { AnswerSubject, ChangeSource } from "../why/answer.ts";
 import type { PastChange } from "../why/questions.ts";

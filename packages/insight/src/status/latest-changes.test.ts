@@ -1,5 +1,5 @@
+import { EXPIRE_IMAGES, KEPT_IMAGES, TEMPLATE_DIGEST } from "@sagong/addons/annotations";
 import { DEPLOYMENTS, NAMESPACES } from "@sagong/api";
-import { EXPIRE_IMAGES, KEPT_IMAGES, TEMPLATE_DIGEST } from "@sagong/api/extensions";
 import type { ObjectSession } from "@sagong/client/objects";
 import { expect, it } from "vitest";
 import { readLatestChanges } from "./latest-changes.ts";

@@ -1,6 +1,7 @@
 /** The latest changes by people and programs, each in one line. */
+import { EXPIRE_IMAGES, KEPT_IMAGES, RELEASE_MANAGER } from "@sagong/addons/annotations";
 import { isApiError, qualifiedResource } from "@sagong/api";
-import { EXPIRE_IMAGES, KEPT_IMAGES, RELEASE_MANAGER, RELEASED_BY } from "@sagong/api/extensions";
+import { RELEASED_BY } from "@sagong/api/extensions";
 import {
   ObjectError,
   type ObjectSession,

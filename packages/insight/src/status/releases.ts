@@ -1,6 +1,7 @@
 /** The releases of `sagong deploy`. The pods of a failed release are gone, but its record has the reason. */
+import { type ReleaseSummary, releaseSummaryOf } from "@sagong/addons/annotations";
 import { isApiError, SECRETS } from "@sagong/api";
-import { RELEASE, type ReleaseSummary, releaseSummaryOf } from "@sagong/api/extensions";
+import { RELEASE } from "@sagong/api/extensions";
 import type { ObjectSession } from "@sagong/client/objects";
 import type { Answer } from "../why/answer.ts";
 

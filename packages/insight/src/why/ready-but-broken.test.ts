@@ -1,6 +1,7 @@
 /** Faults that no status shows, and that only a change, a log or a timeout points to. */
+import { LINKS, NAMES } from "@sagong/addons/annotations";
 import { DEPLOYMENTS, EVENTS, type KubeObject, PODS, type Stored } from "@sagong/api";
-import { LINKS, NAMES, RELEASED_BY } from "@sagong/api/extensions";
+import { RELEASED_BY } from "@sagong/api/extensions";
 import { changedFields } from "@sagong/api/patch";
 import { describe, expect, it } from "vitest";
 import { WEBHOOK_CONFIGURATIONS } from "../references/webhook-resources.ts";

@@ -1,42 +1,53 @@
 /** `sagong/client`: clients for any etcd v3 store and any Kubernetes API server. */
-export { connectStore, type ConnectStoreOptions } from "./store/connect-store.ts";
-export type { CallOptions } from "./store/call-options.ts";
-export type {
-  Listing,
-  ListOptions,
-  PutOptions,
-  ReadOptions,
-  ScanOptions,
-  SortKey,
-  StoreClient,
-  WatchOptions,
-} from "./store/store-client.ts";
-export { bytes, type Codec, json, text } from "./store/codec.ts";
-export type { Entry } from "./store/entry.ts";
-export type { KeyRange } from "./store/key-range.ts";
-export type { Change, LostChanges, Watch } from "./store/watch.ts";
-export { type Comparison, type Condition, key, type KeyConditions } from "./store/condition.ts";
-export type {
-  Operation,
-  OperationResult,
-  OperationResults,
-  Transaction,
-  TransactionResult,
-} from "./store/transaction.ts";
 export {
+  type Access,
+  type Alarm,
+  bytes,
+  type CallOptions,
+  type Change,
+  type Codec,
+  type Comparison,
+  type Condition,
   ConflictError,
+  connectStore,
+  type ConnectStoreOptions,
+  type Election,
+  type Entry,
+  type Grant,
+  type Held,
+  type HoldOptions,
   type Isolation,
+  json,
+  key,
+  type KeyConditions,
+  type KeyRange,
+  type Leadership,
+  type Lease,
+  type Listing,
+  type ListOptions,
+  type Lock,
+  type LostChanges,
+  type Member,
+  type MemberStatus,
+  type ObserveOptions,
+  type Operation,
+  type OperationResult,
+  type OperationResults,
+  type PutOptions,
+  type ReadOptions,
+  type ScanOptions,
   type SoftwareTransaction,
+  type SortKey,
+  type StoreAdmin,
+  type StoreClient,
+  text,
+  type Transaction,
+  type TransactionResult,
   type TransactOptions,
-} from "./store/software-transaction.ts";
-// Leases, and the locks and elections that use them
-export type { Lease } from "./store/lease.ts";
-export type { Held, HoldOptions } from "./store/queue-place.ts";
-export type { Lock } from "./store/lock.ts";
-export type { Election, Leadership, ObserveOptions } from "./store/election.ts";
-// Administration
-export type { Alarm, Member, MemberStatus, StoreAdmin } from "./store/admin/store-admin.ts";
-export type { Access, Grant, Users } from "./store/admin/users.ts";
+  type Users,
+  type Watch,
+  type WatchOptions,
+} from "@sagong/kv/public-client";
 export { connectCluster, type ConnectClusterOptions } from "./objects/connect-cluster.ts";
 export type { ClusterClient, ResourceType } from "./objects/cluster-client.ts";
 export type {

@@ -1,8 +1,7 @@
 /** Checks the settings of simulated nodes. The API server checks their labels, taints and quantities. */
 import { toWholeUnits } from "@sagong/api/meta";
-import { isRecord } from "@sagong/base";
+import { isRecord, type OptionNames, unknownOptionMessage } from "@sagong/base";
 import type { SimulatedNodeSettings } from "@sagong/controllers/simulated-nodes";
-import { type OptionNames, unknownOptionMessage } from "../known-options.ts";
 
 /** Each simulated node has about 1,000 addresses of one /8. */
 const NODES_MAX = 10_000;

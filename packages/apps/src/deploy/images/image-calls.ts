@@ -5,13 +5,13 @@
  */
 import { pipeline, Readable } from "node:stream";
 import { constants, createGzip } from "node:zlib";
-import { isApiError } from "@sagong/api";
 import {
   type FetchResult,
   type ImageAction,
   imageActionPath,
   type MissingBlob,
-} from "@sagong/api/extensions";
+} from "@sagong/addons/annotations";
+import { isApiError } from "@sagong/api";
 import { errorText, hasCode, type Timer } from "@sagong/base";
 import type { ObjectSession } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";

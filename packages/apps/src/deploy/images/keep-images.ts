@@ -1,5 +1,6 @@
+import { EXPIRE_IMAGES, KEPT_IMAGES } from "@sagong/addons/annotations";
 import { NAMESPACES } from "@sagong/api";
-import { EXPIRE_IMAGES, KEPT_IMAGES, parseSentImage } from "@sagong/api/extensions";
+import { parseSentImage } from "@sagong/api/extensions";
 import type { ObjectSession } from "@sagong/client/objects";
 
 /**

@@ -1,5 +1,6 @@
 /** Reads an image of this machine for sending. */
-import { type SentBlob, sentImageReference } from "@sagong/api/extensions";
+import type { SentBlob } from "@sagong/addons/annotations";
+import { sentImageReference } from "@sagong/api/extensions";
 import { CommandError } from "@sagong/client/session";
 import {
   type ImageStore,

@@ -2,7 +2,7 @@
  * Brings one image to several nodes. The image crosses the line to the cluster once: it goes to the
  * node that lacks the least of it, and the other nodes fetch it from there.
  */
-import type { MissingBlob } from "@sagong/api/extensions";
+import type { MissingBlob } from "@sagong/addons/annotations";
 import type { Clock, Random, Timer } from "@sagong/base";
 import { ImageError, retry } from "@sagong/node/images";
 import type { ImageCalls } from "./image-calls.ts";

@@ -1,5 +1,5 @@
 /** The rows of `sagong deploy ps`. A service that should run has a row even if it does not. */
-import { serviceStateText } from "@sagong/api/extensions";
+import { serviceStateText } from "@sagong/addons/annotations";
 import type { CronJob } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";

@@ -1,5 +1,5 @@
+import { NOTIFIED, NOTIFY_ROLE, NOTIFY_SECRET } from "@sagong/addons/annotations";
 import { CLUSTER_ROLES, NAMESPACES, SECRETS } from "@sagong/api";
-import { NOTIFIED, NOTIFY_ROLE, NOTIFY_SECRET } from "@sagong/api/extensions";
 import { expect, it, onTestFinished } from "vitest";
 import { openReleaseCluster } from "../../testing/release-cluster.ts";
 import { testWebhook, webhookWarnings } from "./check-webhook.ts";

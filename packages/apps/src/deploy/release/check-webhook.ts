@@ -1,13 +1,13 @@
 /** Tells the user whether the cluster's notifications arrive. */
 import { randomUUID } from "node:crypto";
-import { CLUSTER_ROLES, ifFound, isApiError, type KubeObject, SECRETS } from "@sagong/api";
 import {
   deliveriesOf,
   isNotifySecret,
   NOTIFY_ROLE,
   NOTIFY_SECRET,
   NOTIFY_TEST,
-} from "@sagong/api/extensions";
+} from "@sagong/addons/annotations";
+import { CLUSTER_ROLES, ifFound, isApiError, type KubeObject, SECRETS } from "@sagong/api";
 import { delay, formatCount } from "@sagong/base";
 import { CommandError, type Session, withTimeout } from "@sagong/client/session";
 

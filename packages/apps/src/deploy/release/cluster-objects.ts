@@ -1,6 +1,7 @@
 /** Compares the objects of a release with the cluster. */
+import { RELEASE_MANAGER } from "@sagong/addons/annotations";
 import { isApiError, type KubeObject } from "@sagong/api";
-import { RELEASE_MANAGER, RELEASED_BY } from "@sagong/api/extensions";
+import { RELEASED_BY } from "@sagong/api/extensions";
 import { changedFields } from "@sagong/api/patch";
 import { errorText, escapeLine } from "@sagong/base";
 import type { ManifestTarget } from "@sagong/client/objects";

@@ -1,6 +1,7 @@
 /** Puts the changes of a release into the terms of the Compose file. Pure. */
+import { isNotifySecret } from "@sagong/addons/annotations";
 import type { KubeObject } from "@sagong/api";
-import { BACKUP, isNotifySecret } from "@sagong/api/extensions";
+import { BACKUP } from "@sagong/api/extensions";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { FieldChange } from "@sagong/api/patch";
 import { isRecord } from "@sagong/base";

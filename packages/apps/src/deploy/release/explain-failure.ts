@@ -1,6 +1,6 @@
 /** Finds the reason of a failed release, before taking it back removes the evidence. */
+import type { ReleaseFailure } from "@sagong/addons/annotations";
 import { PODS } from "@sagong/api";
-import type { ReleaseFailure } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { createSecretMask, errorText } from "@sagong/base";
 import { keyOfTarget } from "@sagong/client/objects";

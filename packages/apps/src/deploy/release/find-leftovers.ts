@@ -1,6 +1,7 @@
 /** Finds the objects that releases have created, but that the project no longer needs. */
+import { isNotifySecret } from "@sagong/addons/annotations";
 import { type KubeObject, qualifiedResource } from "@sagong/api";
-import { isNotifySecret, RELEASED_BY } from "@sagong/api/extensions";
+import { RELEASED_BY } from "@sagong/api/extensions";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { ManifestTarget } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";

@@ -1,3 +1,4 @@
+import { NOTIFY_SECRET, WAIT_FOR } from "@sagong/addons/annotations";
 import {
   DEPLOYMENTS,
   ifFound,
@@ -10,7 +11,7 @@ import {
   SECRETS,
   SERVICES,
 } from "@sagong/api";
-import { NOTIFY_SECRET, RELEASED_BY, WAIT_FOR } from "@sagong/api/extensions";
+import { RELEASED_BY } from "@sagong/api/extensions";
 import type { Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import { VirtualClock } from "@sagong/base";
 import { explainFailedReleases, readReleases } from "@sagong/insight/status";

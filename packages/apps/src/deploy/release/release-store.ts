@@ -1,16 +1,14 @@
 /** Reads and writes the records of releases: one Secret each, with compressed content. */
 import { gzipSync } from "node:zlib";
+import { type ReleaseSummary, releaseSummaryOf } from "@sagong/addons/annotations";
+import { RELEASE_CONTENT_BYTES_MAX, unpackReleaseContent } from "@sagong/addons/release-content";
 import { ifFound, SECRETS } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
-import { RELEASE, type ReleaseSummary, releaseSummaryOf } from "@sagong/api/extensions";
+import { RELEASE } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { errorText, isRecord } from "@sagong/base";
 import type { ObjectSession } from "@sagong/client/objects";
-import {
-  CommandError,
-  RELEASE_CONTENT_BYTES_MAX,
-  unpackReleaseContent,
-} from "@sagong/client/session";
+import { CommandError } from "@sagong/client/session";
 import type { Release, ReleaseContent } from "./release.ts";
 
 export interface StoredRelease extends Release {

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import type { ReleaseSummary } from "@sagong/api/extensions";
+import type { ReleaseSummary } from "@sagong/addons/annotations";
 import { expect, it } from "vitest";
 import { testObject, testWorkload } from "../../testing/released-app.ts";
 import { describeChanges, NO_CONTENT } from "./describe-changes.ts";

@@ -4,8 +4,8 @@
  * R1 The newest release that has succeeded is the current one. One write therefore completes a release.
  * R2 A number is never used twice, because the newest release is always kept.
  */
+import type { ReleaseSummary } from "@sagong/addons/annotations";
 import type { KubeObject } from "@sagong/api";
-import type { ReleaseSummary } from "@sagong/api/extensions";
 import { CommandError } from "@sagong/client/session";
 
 export interface Release extends ReleaseSummary {

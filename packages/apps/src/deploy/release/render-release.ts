@@ -10,16 +10,16 @@
  */
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
-import type { KubeObject } from "@sagong/api";
-import { writeJson } from "@sagong/api/codec";
 import {
   parseWaitFor,
-  RELEASED_BY,
   SERVICE_REVISION,
   TEMPLATE_DIGEST,
   WAIT_FOR,
   waitForText,
-} from "@sagong/api/extensions";
+} from "@sagong/addons/annotations";
+import type { KubeObject } from "@sagong/api";
+import { writeJson } from "@sagong/api/codec";
+import { RELEASED_BY } from "@sagong/api/extensions";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type {
   Container,

@@ -6,7 +6,7 @@
  * X3 Objects are deleted only after the outcome is stored. The old writer of a volume ends earlier:
  *    before the stage that starts the new one.
  */
-import type { ReleaseFailure } from "@sagong/api/extensions";
+import type { ReleaseFailure } from "@sagong/addons/annotations";
 import { errorText, escapeLine } from "@sagong/base";
 import { errStyleOf } from "@sagong/base/terminal";
 import { discover } from "@sagong/client/objects";

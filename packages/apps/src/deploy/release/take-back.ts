@@ -1,5 +1,5 @@
 /** Ends unfinished releases, and removes what no release needs. Each function can be repeated. */
-import type { ReleaseFailure } from "@sagong/api/extensions";
+import type { ReleaseFailure } from "@sagong/addons/annotations";
 import { discover } from "@sagong/client/objects";
 import { applyPlan } from "../../project/apply-plan.ts";
 import { writtenPlaces } from "../../project/handover/written-places.ts";

@@ -1,6 +1,7 @@
 /** Reaches a cluster's API through an ssh tunnel to the first of its servers that answers. */
+import { SSH_DESTINATION } from "@sagong/addons/annotations";
 import { NODES } from "@sagong/api";
-import { HEARTBEAT_TIMEOUT, SSH_DESTINATION, WIREGUARD_KEY } from "@sagong/api/extensions";
+import { HEARTBEAT_TIMEOUT, WIREGUARD_KEY } from "@sagong/api/extensions";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";

@@ -1,6 +1,6 @@
 /** The cluster knows how ssh reaches its servers, so a checkout that names one learns the others. */
+import { SSH_DESTINATION } from "@sagong/addons/annotations";
 import { NODES } from "@sagong/api";
-import { SSH_DESTINATION } from "@sagong/api/extensions";
 import type { Io } from "@sagong/base/terminal";
 import { hostOf } from "./named-server.ts";
 import type { ClusterNode } from "./plan-servers.ts";

@@ -1,12 +1,12 @@
 /** Stops, starts and restarts the containers of one workload, and waits for the result. */
-import { ifFound, keyOf, type KubeObject, PODS } from "@sagong/api";
 import {
   isStopRequested,
   RUN_REQUEST,
   serviceState,
   serviceStateText,
   STOP_REQUEST,
-} from "@sagong/api/extensions";
+} from "@sagong/addons/annotations";
+import { ifFound, keyOf, type KubeObject, PODS } from "@sagong/api";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { rewriteCommandHints } from "@sagong/base/terminal";

@@ -1,6 +1,6 @@
 /** The rows and the output of the verb `ps`. */
+import { type ServiceState, serviceState, serviceStateText } from "@sagong/addons/annotations";
 import { prettyJson } from "@sagong/api/codec";
-import { type ServiceState, serviceState, serviceStateText } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import {
   formatReport,

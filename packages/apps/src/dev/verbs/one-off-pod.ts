@@ -4,11 +4,11 @@ import {
   HEALTH_CHECK,
   NAMES,
   namesText,
-  OFFER_NETWORK,
   parseNames,
   RESTART_POLICY,
   SERVICE_REVISION,
-} from "@sagong/api/extensions";
+} from "@sagong/addons/annotations";
+import { OFFER_NETWORK } from "@sagong/api/extensions";
 import type { Container, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { ONE_OFF_LABEL, SERVICE } from "../../project/project-apps.ts";
 

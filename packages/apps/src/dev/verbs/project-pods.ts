@@ -1,6 +1,6 @@
 /** Finds the services and pods that a verb of `sagong dev` or `sagong deploy` is about. */
+import { serviceState, serviceStateText } from "@sagong/addons/annotations";
 import { PODS } from "@sagong/api";
-import { serviceState, serviceStateText } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { defaultContainer, followObjects, type LogSource } from "@sagong/client/objects";

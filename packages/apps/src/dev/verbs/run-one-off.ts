@@ -1,6 +1,6 @@
 /** Runs the container of the verb `run`, and prints its output. */
+import { serviceState, serviceStateText } from "@sagong/addons/annotations";
 import { ifFound, PODS } from "@sagong/api";
-import { serviceState, serviceStateText } from "@sagong/api/extensions";
 import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { errorText, sleep } from "@sagong/base";
 import { printError } from "@sagong/base/terminal";

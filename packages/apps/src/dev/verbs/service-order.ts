@@ -4,7 +4,7 @@ import {
   parseWaitFor,
   type ServiceState,
   WAIT_FOR,
-} from "@sagong/api/extensions";
+} from "@sagong/addons/annotations";
 import { podTemplateOf } from "../../project/object-kinds.ts";
 import type { App } from "../../project/project-apps.ts";
 

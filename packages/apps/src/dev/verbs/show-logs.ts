@@ -1,6 +1,6 @@
 /** Prints the logs of services. */
+import { serviceState } from "@sagong/addons/annotations";
 import { isApiError, PODS } from "@sagong/api";
-import { serviceState } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import { EXIT_FAILURE, EXIT_OK, printError } from "@sagong/base/terminal";

@@ -1,5 +1,5 @@
 /** The verb `exec`: runs a command in the container of a service. */
-import { EXEC_AS, parseRunAs } from "@sagong/api/extensions";
+import { EXEC_AS, parseRunAs } from "@sagong/addons/annotations";
 import { findContainer, type RunningProject } from "@sagong/apps/dev";
 import { errorText } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { NAMES, RESTART_POLICY, type ServiceState } from "@sagong/api/extensions";
+import { NAMES, RESTART_POLICY, type ServiceState } from "@sagong/addons/annotations";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { containersText, type OneOffOptions, oneOffPod } from "@sagong/apps/dev";
 import { defaultDataDir } from "@sagong/apps/project";

@@ -2,8 +2,9 @@
  * Explains a node that no longer reports. Says when the reports stopped, what happens to its pods,
  * and what to do. Pure.
  */
+import { SSH_DESTINATION } from "@sagong/addons/annotations";
 import { LEASES, matchesTaint, PODS, type Stored } from "@sagong/api";
-import { HEARTBEAT_TIMEOUT, SSH_DESTINATION } from "@sagong/api/extensions";
+import { HEARTBEAT_TIMEOUT } from "@sagong/api/extensions";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration, removeNodeCommand } from "@sagong/api/meta";
 import { hasEnded } from "@sagong/api/types";

@@ -1,13 +1,11 @@
 /** Explains why a container does not run, restarts repeatedly, or is not ready. Pure. */
+import { isStopRequested, restartPolicyOf, RUN_REQUEST } from "@sagong/addons/annotations";
 import type { Stored } from "@sagong/api";
 import {
   eventDetailsOf,
   HOST_PROCESS_FORBIDDEN,
   isSentImage,
-  isStopRequested,
   RELEASED_BY,
-  restartPolicyOf,
-  RUN_REQUEST,
 } from "@sagong/api/extensions";
 import type {
   Container,

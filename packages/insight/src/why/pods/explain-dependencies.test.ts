@@ -1,5 +1,5 @@
+import { HEALTH_CONDITION, RESTART_POLICY, WAIT_FOR } from "@sagong/addons/annotations";
 import { PODS, REPLICA_SETS } from "@sagong/api";
-import { HEALTH_CONDITION, RESTART_POLICY, WAIT_FOR } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
 import { NODE, object, ownerMetadata, sentencesOf } from "../testing/given-objects.ts";

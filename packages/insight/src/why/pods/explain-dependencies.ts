@@ -1,6 +1,6 @@
 /** Explains a pod that waits for other workloads (`sagong.dev/wait-for`). Pure. */
+import { serviceState, WAIT_FOR } from "@sagong/addons/annotations";
 import { PODS, type Stored } from "@sagong/api";
-import { serviceState, WAIT_FOR } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Answer, nameOf, problemAnswer, withNamespace } from "../answer.ts";
 import type { Facts } from "../facts.ts";

@@ -1,6 +1,6 @@
 /** Explains a container that does not pass its health check (`sagong.dev/health-check`). Pure. */
+import { HEALTH_CHECK, healthOf } from "@sagong/addons/annotations";
 import type { Stored } from "@sagong/api";
-import { HEALTH_CHECK, healthOf } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
 import { type Answer, nameOf, problemAnswer } from "../answer.ts";

@@ -1,13 +1,9 @@
 /**
  * Explains why a pod waits, is not ready, restarts repeatedly, has failed, or is not deleted. Pure.
  */
+import { hasFinished, WAIT_FOR } from "@sagong/addons/annotations";
 import { NODES, PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
-import {
-  eventDetailsOf,
-  hasFinished,
-  HOST_PROCESS_FORBIDDEN,
-  WAIT_FOR,
-} from "@sagong/api/extensions";
+import { eventDetailsOf, HOST_PROCESS_FORBIDDEN } from "@sagong/api/extensions";
 import type { Container, Event, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration } from "@sagong/api/meta";
 import { hasEnded, volumeClaimName } from "@sagong/api/types";

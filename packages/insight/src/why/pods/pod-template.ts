@@ -2,6 +2,7 @@
  * Finds the workload from whose template a pod was created, and whether the template has changed
  * since. Pure.
  */
+import { RESTART_ON_CHANGE, SERVICE_REVISION } from "@sagong/addons/annotations";
 import {
   CONTROLLER_REVISIONS,
   DAEMON_SETS,
@@ -13,7 +14,6 @@ import {
   type Stored,
 } from "@sagong/api";
 import { compareIntegers } from "@sagong/api/codec";
-import { RESTART_ON_CHANGE, SERVICE_REVISION } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import { revisionOf } from "@sagong/api/types";

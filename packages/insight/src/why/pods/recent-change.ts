@@ -3,6 +3,14 @@
  * that the pod uses, and the template from which it was created. Pure.
  */
 import {
+  CONFIGURATION_DIGEST,
+  type FileUpdate,
+  parseUpdatedFiles,
+  RESTART_ON_CHANGE,
+  SERVICE_REVISION,
+  UPDATED_FILES,
+} from "@sagong/addons/annotations";
+import {
   CONFIG_MAPS,
   DAEMON_SETS,
   DEPLOYMENTS,
@@ -13,14 +21,6 @@ import {
   STATEFUL_SETS,
   type Stored,
 } from "@sagong/api";
-import {
-  CONFIGURATION_DIGEST,
-  type FileUpdate,
-  parseUpdatedFiles,
-  RESTART_ON_CHANGE,
-  SERVICE_REVISION,
-  UPDATED_FILES,
-} from "@sagong/api/extensions";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { ContainerStateTerminated, Event, Pod } from "@sagong/api/gen/core-v1";
 import { type FieldChange, fieldChangeText } from "@sagong/api/patch";

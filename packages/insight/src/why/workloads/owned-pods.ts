@@ -1,6 +1,6 @@
 /** Explains the problems of an owner's pods. Equal problems are merged. Pure. */
+import { hasFinished } from "@sagong/addons/annotations";
 import { type KubeObject, NODES, PODS, type Stored } from "@sagong/api";
-import { hasFinished } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, isReady, volumeClaimNames } from "@sagong/api/types";
 import { compareText, formatCount } from "@sagong/base";

@@ -31,7 +31,7 @@ import type {
   ServiceAccount,
 } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import type { Clock } from "@sagong/base";
+import { checkString, type Clock } from "@sagong/base";
 import type {
   RecentChanges,
   ToldChange as ObjectChange,
@@ -39,7 +39,6 @@ import type {
 } from "@sagong/client/objects";
 import { type Kubeconfig, RestConnection, RestObjectClient } from "@sagong/client/rest";
 import { ClusterObjects } from "../../cluster-objects.ts";
-import { checkString } from "../../known-options.ts";
 import {
   type ApplyOptions,
   type HistoryOptions,

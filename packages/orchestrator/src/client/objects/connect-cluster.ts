@@ -1,6 +1,6 @@
+import { checkOptions, type OptionNames } from "@sagong/base";
 import { callerGlobal, realClock } from "@sagong/base/real";
 import { findKubeconfig } from "@sagong/client/rest";
-import { checkOptions, type OptionNames } from "../../known-options.ts";
 import { type ClusterClient, createClusterClient } from "./cluster-client.ts";
 
 /** Options of `connectCluster()`. */

@@ -1,13 +1,13 @@
 /** A client for the objects of one kind. Objects are identified by name; the namespace is optional. */
 import type { KubeObject, ObjectKey, Resource } from "@sagong/api";
-import type { Clock } from "@sagong/base";
-import type { DeleteOptions, ObjectClient, PatchType } from "@sagong/client";
 import {
   checkOptions,
   checkSelectors,
   checkString,
+  type Clock,
   type OptionNames,
-} from "../../known-options.ts";
+} from "@sagong/base";
+import type { DeleteOptions, ObjectClient, PatchType } from "@sagong/client";
 import {
   startInformer,
   type InformerOptions,

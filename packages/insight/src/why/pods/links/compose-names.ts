@@ -1,6 +1,6 @@
 /** The names that the pods of a Compose project resolve without a service. Pure. */
+import { HOST_GATEWAY, HOSTNAME, LINKS, NAMES, REPLICA_SUFFIX } from "@sagong/addons/annotations";
 import { DEPLOYMENTS, PODS, STATEFUL_SETS } from "@sagong/api";
-import { HOST_GATEWAY, HOSTNAME, LINKS, NAMES, REPLICA_SUFFIX } from "@sagong/api/extensions";
 import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import type { Facts } from "../../facts.ts";
 import { isActivePod } from "../../services/service-pods.ts";

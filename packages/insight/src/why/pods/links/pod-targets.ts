@@ -1,4 +1,5 @@
 /** Finds the services that a pod connects to, by its variables and arguments. Pure. */
+import { LINKS, NAMES } from "@sagong/addons/annotations";
 import {
   CONFIG_MAPS,
   NAMESPACES,
@@ -8,7 +9,6 @@ import {
   type Stored,
 } from "@sagong/api";
 import { decodeBase64 } from "@sagong/api/codec";
-import { LINKS, NAMES } from "@sagong/api/extensions";
 import type { Container, EnvVar, Pod, Service } from "@sagong/api/gen/core-v1";
 import { decodeUtf8 } from "@sagong/base";
 import { type ServiceAddress, serviceAddressesOf } from "../../../references/service-addresses.ts";

@@ -1,7 +1,7 @@
 /** Finds changes of config maps and secrets that a running container has not seen. Pure. */
+import { RESTART_ON_CHANGE } from "@sagong/addons/annotations";
 import { type KubeObject, type ObjectKey, PODS, type Resource, type Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
-import { RESTART_ON_CHANGE } from "@sagong/api/extensions";
 import type { ConfigMap, Container, Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectReference } from "../../../references/object-reference.ts";
 import { type Answer, nameOf, problemAnswer, withNamespace } from "../../answer.ts";

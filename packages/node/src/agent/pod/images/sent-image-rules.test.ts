@@ -3,8 +3,8 @@ import {
   isExpiredImage,
   isKeptImage,
   KEPT_IMAGES,
-  parseSentImage,
-} from "@sagong/api/extensions";
+} from "@sagong/addons/annotations";
+import { parseSentImage } from "@sagong/api/extensions";
 import { describe, expect, it } from "vitest";
 import {
   isNamedByPod,

@@ -1,4 +1,4 @@
-import { parseUlimits } from "@sagong/api/extensions";
+import { parseUlimits } from "@sagong/addons/annotations";
 import { describe, expect, it } from "vitest";
 import type { ContainerConfig, ContainerSecurity } from "../../model/container-config.ts";
 import { type SpecContext, containerSpec } from "./container-spec.ts";

@@ -1,0 +1,95 @@
+/** Connects to a store over the network, with optional TLS and authentication. */
+import { readFileSync } from "node:fs";
+import { checkOptions, errorText, type OptionNames } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
+import { createEtcdClient, type EtcdClientOptions } from "../client/index.ts";
+import { createStoreClient } from "./create-store-client.ts";
+import type { StoreClient } from "./store-client.ts";
+
+/** Options of `connectStore()`. */
+export interface ConnectStoreOptions {
+  /**
+   * Client URLs of the members: `http://127.0.0.1:2379` or `127.0.0.1:2379`. If one cannot be
+   * reached, the next is used. Default: `http://127.0.0.1:2379`.
+   */
+  readonly endpoints?: string | readonly string[] | undefined;
+  /**
+   * Certificates for `https://` endpoints, each as PEM text or as a file path. The files of `cert`
+   * and `key` are read again for each connection, so that renewed certificates are used.
+   */
+  readonly tls?:
+    | { readonly ca?: string; readonly cert?: string; readonly key?: string }
+    | undefined;
+  /** User for authentication. The client signs in by itself, and again when its token has expired. */
+  readonly user?: { readonly name: string; readonly password: string } | undefined;
+}
+
+const OPTIONS: OptionNames<ConnectStoreOptions> = { endpoints: true, tls: true, user: true };
+const TLS_OPTIONS: OptionNames<Certificates> = { ca: true, cert: true, key: true };
+
+const DEFAULT_ENDPOINT = "http://127.0.0.1:2379";
+/**
+ * Timeouts for members that hang. They leave time to retry a read on the next member within a
+ * call's 10 s limit. etcd disconnects clients that ping more often than every 5 s
+ * (`--grpc-keepalive-min-time`).
+ */
+const PATIENCE = { connectMs: 3_000, silenceMs: 5_500, answerMs: 2_000 };
+
+/**
+ * Creates a client for a Sagong or etcd v3 store. The client connects on the first call. Throws
+ * `TypeError` if an option is misspelt, an endpoint is invalid or a certificate cannot be read.
+ */
+export function connectStore(options: ConnectStoreOptions = {}): StoreClient {
+  checkOptions("connectStore()", options, OPTIONS);
+  const { endpoints = DEFAULT_ENDPOINT, tls, user } = options;
+  if (tls) checkOptions("connectStore(): tls", tls, TLS_OPTIONS);
+  const list = typeof endpoints === "string" ? endpoints.split(",") : endpoints;
+  const clock = realClock();
+  const scheme = tls ? "https" : "http";
+  const client = createEtcdClient(
+    {
+      endpoints: list.map((text) => urlOf(text, scheme)),
+      ...(tls ? { tls: certificatesOf(tls) } : {}),
+      user,
+      patience: PATIENCE,
+    },
+    { clock },
+  );
+  return createStoreClient(client, clock);
+}
+
+function urlOf(text: string, scheme: string): string {
+  const url = text.includes("://") ? text.trim() : `${scheme}://${text.trim()}`;
+  if (URL.canParse(url)) return url;
+  throw new TypeError(`Cannot use the endpoint "${text}": expected http://host:port`);
+}
+
+type Certificates = NonNullable<ConnectStoreOptions["tls"]>;
+
+function certificatesOf(tls: Certificates): EtcdClientOptions["tls"] {
+  const read = (name: keyof Certificates): string | undefined => {
+    const given = tls[name];
+    return given === undefined || isPem(given) ? given : readPem(name, given);
+  };
+  const [ca, cert, key] = [read("ca"), read("cert"), read("key")];
+  const isFile = [tls.cert, tls.key].some((given) => given !== undefined && !isPem(given));
+  const current = (): { cert: string; key: string } => ({
+    cert: read("cert") ?? "",
+    key: read("key") ?? "",
+  });
+  return { ca, cert, key, ...(isFile ? { current } : {}) };
+}
+
+const isPem = (given: string): boolean => given.includes("-----BEGIN");
+
+function readPem(name: string, path: string): string {
+  try {
+    const text = readFileSync(path, "utf8");
+    if (isPem(text)) return text;
+  } catch (error) {
+    throw new TypeError(`Cannot read tls.${name} from "${path}": ${errorText(error)}`, {
+      cause: error,
+    });
+  }
+  throw new TypeError(`Cannot use tls.${name}: "${path}" holds no PEM text`);
+}

@@ -1,0 +1,128 @@
+/** Leader election between programs. The leader also publishes a value. */
+import { equalBytes } from "@sagong/base";
+import { Queue, setValue } from "../client/index.ts";
+import { type Codec, encodeWith } from "./codec.ts";
+import { type Entry, entryOf } from "./entry.ts";
+import { encodeKey } from "./key-range.ts";
+import {
+  acquireQueuePosition,
+  type Held,
+  HeldQueuePosition,
+  type HoldOptions,
+  type QueueDependencies,
+  type QueuePositionParts,
+} from "./queue-place.ts";
+
+/** Options of calls that only observe an election. */
+export interface ObserveOptions {
+  /** Cancels the call. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** An election, identified by its name. Programs take part with `campaign()`. Any program can ask who leads. */
+export interface Election<Value = string> {
+  /**
+   * Resolves when this program is the leader. Other programs can read `value`, for example the
+   * leader's address.
+   */
+  campaign(value: Value | Uint8Array, options?: HoldOptions): Promise<Leadership<Value>>;
+  /** Key and value of the leader; undefined if there is no leader. */
+  leader(options?: ObserveOptions): Promise<Entry<Value> | undefined>;
+  /**
+   * Yields the current leader, every later leader, and every new value that a leader proclaims. To
+   * stop, use `break` or abort the signal.
+   */
+  observe(options?: ObserveOptions): AsyncIterable<Entry<Value>>;
+}
+
+/** This program is the leader until it resigns or `lost` is aborted. */
+export interface Leadership<Value = string> extends Held {
+  /** Replaces the leader's value. Rejects if this program is no longer the leader. */
+  proclaim(value: Value | Uint8Array): Promise<void>;
+  /** Gives up leadership. The next candidate becomes the leader. */
+  resign(): Promise<void>;
+}
+
+export class QueueElection<Value> implements Election<Value> {
+  readonly #name: string;
+  readonly #dependencies: QueueDependencies & { readonly closed: AbortSignal };
+  readonly #codec: Codec<Value>;
+
+  constructor(
+    name: string,
+    dependencies: QueueDependencies & { readonly closed: AbortSignal },
+    codec: Codec<Value>,
+  ) {
+    this.#name = name;
+    this.#dependencies = dependencies;
+    this.#codec = codec;
+  }
+
+  async campaign(value: Value | Uint8Array, options: HoldOptions = {}): Promise<Leadership<Value>> {
+    const encoded = encodeWith(this.#codec, value);
+    const request = { ...options, name: this.#name, value: encoded, waits: true };
+    const place = await acquireQueuePosition(
+      (parts) => new HeldLeadership(parts, this.#codec),
+      this.#dependencies,
+      request,
+    );
+    if (!place) throw new Error(`Cannot lead "${this.#name}": another does`); // Unreachable, because the call waits.
+    await place.updateQueuedValue(encoded);
+    return place;
+  }
+
+  async leader({ signal }: ObserveOptions = {}): Promise<Entry<Value> | undefined> {
+    const { kv } = await this.#queue(signal).first();
+    return kv && entryOf(kv, this.#codec);
+  }
+
+  async *observe({ signal }: ObserveOptions = {}): AsyncGenerator<Entry<Value>> {
+    const ended = this.#signalOf(signal);
+    try {
+      for await (const { kv } of this.#queue(signal).watchFirst()) yield entryOf(kv, this.#codec);
+    } catch (error) {
+      if (!ended.aborted) throw error;
+    }
+  }
+
+  #queue(signal: AbortSignal | undefined): Queue {
+    return new Queue(
+      this.#dependencies.client,
+      encodeKey("name", this.#name),
+      this.#signalOf(signal),
+    );
+  }
+
+  #signalOf(signal: AbortSignal | undefined): AbortSignal {
+    const { closed } = this.#dependencies;
+    return signal ? AbortSignal.any([closed, signal]) : closed;
+  }
+}
+
+class HeldLeadership<Value> extends HeldQueuePosition implements Leadership<Value> {
+  readonly #codec: Codec<Value>;
+
+  constructor(parts: QueuePositionParts, codec: Codec<Value>) {
+    super(parts);
+    this.#codec = codec;
+  }
+
+  async proclaim(value: Value | Uint8Array): Promise<void> {
+    const { client, place } = this.parts;
+    const { succeeded } = await setValue(client, place, encodeWith(this.#codec, value));
+    if (!succeeded) throw new Error(`Cannot proclaim: ${this.key} does not lead any longer`);
+  }
+
+  /**
+   * Updates the value when the lease was already queued, because the existing queue key still has
+   * the old value.
+   */
+  async updateQueuedValue(value: Uint8Array): Promise<void> {
+    const { previous } = this.parts.place;
+    if (previous && !equalBytes(previous.value, value)) await this.proclaim(value);
+  }
+
+  resign(): Promise<void> {
+    return this.release();
+  }
+}
