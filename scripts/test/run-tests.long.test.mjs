@@ -6,7 +6,9 @@ import { relative } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { root } from "../lib/prepare.mjs";
 
-const RUN = `import { runTests } from "./scripts/test/run-tests.mjs";
+const RUN = `import { cacheCompiledCode } from "./scripts/lib/prepare.mjs";
+  import { runTests } from "./scripts/test/run-tests.mjs";
+  cacheCompiledCode();
   const words = ["--config", process.argv[1]];
   process.exitCode = (await runTests({ words, seed: "7" })).hasPassed ? 0 : 1;`;
 

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { withCompileCache } from "@sagong/base/testing";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { startCluster as startKept } from "../src/index.ts";
 import { type Cluster, startCluster } from "../src/testing/index.ts";
@@ -303,7 +304,9 @@ it("a cluster leaves nothing behind when the process that runs it is killed", as
     await cluster.ready("pod/a", ${JSON.stringify(PATIENT)});
     console.log(cluster.kubeconfig);
   `;
-  const owner = spawn(process.execPath, ["--input-type=module", "-e", script]);
+  const owner = spawn(process.execPath, ["--input-type=module", "-e", script], {
+    env: withCompileCache(process.env),
+  });
   const [line] = (await once(owner.stdout, "data")) as [Buffer];
   const folder = dirname(line.toString().trim());
   expect(processesOf(folder)).not.toEqual([]);

@@ -12,6 +12,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { identifyProcess, removeTreeSync } from "@sagong/base/real";
+import { withCompileCache } from "@sagong/base/testing";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { openSelfCleaningFolder } from "./guarded-folder.ts";
 
@@ -100,7 +101,7 @@ describe("openSelfCleaningFolder()", () => {
         }
       `;
       const words = ["--mount", process.execPath, "--input-type=module", "-e", script, name];
-      const env = { ...process.env, TMPDIR: join(root, "link") };
+      const env = withCompileCache({ ...process.env, TMPDIR: join(root, "link") });
       const owner = spawnSync("unshare", words, { cwd: root, env, encoding: "utf8" });
       expect(owner).toMatchObject({ signal: "SIGKILL", stderr: "" });
       expect(owner.stdout.match(/is mounted/g)).toHaveLength(2);

@@ -6,3 +6,4 @@ export { markdownTable, type TableRow } from "./markdown-table.ts";
 export { canCreateNetworkNamespaces, NetworkNamespace } from "./network-namespace.ts";
 export { patternBytes } from "./pattern-bytes.ts";
 export { type CommandResult, typeCommand } from "./type-command.ts";
+export { withCompileCache } from "./with-compile-cache.ts";

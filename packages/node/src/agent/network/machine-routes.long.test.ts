@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { canCreateNetworkNamespaces } from "@sagong/base/testing";
+import { canCreateNetworkNamespaces, withCompileCache } from "@sagong/base/testing";
 import { expect, it, onTestFinished } from "vitest";
 
 const MODULE = new URL("./machine-routes.ts", import.meta.url).href;
@@ -20,6 +20,10 @@ it.skipIf(!canCreateNetworkNamespaces()).each([
   const script = `ip link add eth0 up type veth; ip address add 10.10.0.1/24 dev eth0; ${quirk}
     "$0" --input-type=module -e "$1"; ip route; ip -6 route`;
   const words = ["--net", "sh", "-ec", script, process.execPath, SET_ROUTES];
-  const routes = execFileSync("unshare", words, { cwd, encoding: "utf8" });
+  const routes = execFileSync("unshare", words, {
+    cwd,
+    env: withCompileCache(process.env),
+    encoding: "utf8",
+  });
   expect([routes.includes("10.244.1.0/24"), routes.includes("fd00:244")]).toEqual([true, hasIpv6]);
 });
