@@ -6,8 +6,8 @@
  *    pods with the files. Until then, the stopped pod keeps them.
  */
 import { randomUUID } from "node:crypto";
+import { RUN_REQUEST, STOP_REQUEST } from "@sagong/addons/annotations";
 import { isApiError, keyOf, type KubeObject, PODS, type Stored } from "@sagong/api";
-import { RUN_REQUEST, STOP_REQUEST } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { errorText } from "@sagong/base";

@@ -1,6 +1,6 @@
 /** Finds the storage that a workload writes to, and that outlasts its pods. Pure. */
+import { ANONYMOUS_VOLUMES } from "@sagong/addons/annotations";
 import type { KubeObject } from "@sagong/api";
-import { ANONYMOUS_VOLUMES } from "@sagong/api/extensions";
 import type { Volume, VolumeMount } from "@sagong/api/gen/core-v1";
 import { podTemplateOf, templateClaimNames } from "../object-kinds.ts";
 

@@ -7,7 +7,7 @@
  */
 import { chmodSync, existsSync, lstatSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { isStopRequested } from "@sagong/api/extensions";
+import { isStopRequested } from "@sagong/addons/annotations";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { IS_LINUX, removeTree, removeTreeSync, syncFolder } from "@sagong/base/real";
