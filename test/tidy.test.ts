@@ -169,7 +169,7 @@ const OWN_JSON = [
 ];
 
 const COMMAND_CODE =
-  /^packages\/(?:apps|cli|insight|client\/src\/session|base\/src\/real\/terminal|orchestrator\/src\/(?:archive|in-container|service))\//;
+  /^packages\/(?:apps|cli|doctor|insight|client\/src\/session|base\/src\/real\/terminal|orchestrator\/src\/(?:archive|in-container|service))\//;
 const WITH_COMMENTS = /\.(?:c|css|js|mjs|proto|tsx?)$/;
 /** Matches comment openings that readers understand only after reading the code below. */
 const UNCLEAR_START =
@@ -237,7 +237,7 @@ describe("tidy", () => {
       /mountinfo["`]|\/proc\/(?:self\/)?mounts/.test(read(path)),
     );
     expect(readers).toEqual(["packages/base/src/real/mount-table.ts"]);
-    const nearMounts = /^packages\/(?:node|addons|orchestrator|apps\/src\/(?:dev|doctor))\//;
+    const nearMounts = /^packages\/(?:node|addons|orchestrator|doctor|apps\/src\/dev)\//;
     const recursive = /\brm(?:Sync)?\([^;]*recursive|\brm -r|"rm", \[?"-r/;
     expect(sources.filter((path) => nearMounts.test(path) && recursive.test(read(path)))).toEqual([
       "packages/node/src/agent/runtime/oci/volumes/fill-volume.ts", // Calls checkNoMounts().

@@ -48,6 +48,7 @@ export const JOURNEYS = [
   "test/machines/detached-start.test.ts",
   "test/deploy/without-servers.test.ts",
   "test/machines/doctor.test.ts",
+  "test/kubernetes/without-apps.test.ts",
   "test/kubernetes/plan-original.test.ts",
   "test/kubernetes/kubeconfig/generated-sets.test.ts",
   "test/kubernetes/conformance/network.test.ts",

@@ -1,7 +1,7 @@
 const STORE = ["base", "rpc", "raft", "kv"];
 const API = ["base", "rpc", "api", "client"];
 const COMPONENTS = [...API, "apiserver", "scheduler", "network", "controllers", "node"];
-const TOOLS = ["addons", "insight", "console", "operator", "compose"];
+const TOOLS = ["addons", "insight", "console", "operator", "doctor", "compose"];
 
 /** The files of the library `sagong` that offer tools. No other file of layers 1 and 2 imports one. */
 export const LIBRARY_IMPORTS: Readonly<Record<string, readonly string[]>> = {
@@ -36,8 +36,9 @@ export const PACKAGE_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   insight: [...COMPONENTS, "addons"],
   console: [...API, "kv", "apiserver", "scheduler", "insight"],
   operator: [...API, "insight"],
+  doctor: [...COMPONENTS, "orchestrator", "insight"],
   compose: ["base", "api", "client", "addons"],
-  apps: [...COMPONENTS, "orchestrator", "addons", "insight", "compose"],
+  apps: [...COMPONENTS, "orchestrator", "addons", "insight", "doctor", "compose"],
   mcp: ["base", "api", "client", "insight"],
   cli: [...STORE, ...COMPONENTS, "orchestrator", ...TOOLS, "apps", "mcp"],
   // For tests

@@ -8,12 +8,8 @@ import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { type Io, withoutStyles } from "@sagong/base/terminal";
 import type { Manifest } from "@sagong/client/objects";
 import type { Session } from "@sagong/client/session";
+import { type PodCheckWatch, watchCachedThenFresh, watchPodCheck } from "@sagong/doctor";
 import { type CommandContext, Progress } from "@sagong/orchestrator/parts";
-import {
-  type PodCheckWatch,
-  watchPodCheck,
-  watchCachedThenFresh,
-} from "../doctor/watch-pod-check.ts";
 import { ServiceBuilds } from "../project/build/service-builds.ts";
 import { ensureNamespace } from "../project/ensure-namespace.ts";
 import { type DevProject, loadProject, type ProjectSelection } from "../project/load-project.ts";

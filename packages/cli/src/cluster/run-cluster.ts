@@ -2,7 +2,6 @@
  * Runs a cluster, or one of its machines, in the foreground until Ctrl-C. Shows the progress,
  * watches the disk and shuts down gracefully.
  */
-import { type FailedStart, type PodCheckWatch, watchPodCheck } from "@sagong/apps/doctor";
 import { AssertionError, errorText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import {
@@ -15,6 +14,7 @@ import {
   printError,
   withActivity,
 } from "@sagong/base/terminal";
+import { type FailedStart, type PodCheckWatch, watchPodCheck } from "@sagong/doctor";
 import {
   type ClusterDependencies,
   type ClusterFlags,
@@ -164,7 +164,7 @@ export async function runForegroundCommand(
 
 /** Prints the doctor's findings that apply to a failed start. */
 export async function printFindings(start: FailedStart, io: Io): Promise<void> {
-  const { explainFailedStart } = await import("@sagong/apps/doctor");
+  const { explainFailedStart } = await import("@sagong/doctor");
   io.err(await explainFailedStart(start, { io, clock: realClock() }));
 }
 

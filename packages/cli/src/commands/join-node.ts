@@ -6,10 +6,10 @@ import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { NODE_ADD_ONS } from "@sagong/addons/node";
-import { watchPodCheck } from "@sagong/apps/doctor";
 import { SAGONG_BUILD } from "@sagong/base";
 import { exitOnRestart, type Io, withActivity } from "@sagong/base/terminal";
 import { RestConnection, RestObjectClient } from "@sagong/client/rest";
+import { watchPodCheck } from "@sagong/doctor";
 import {
   ApiBalancer,
   startServerDiscovery,

@@ -1,8 +1,8 @@
 /** `sagong doctor`: checks this machine and its cluster, and prints a fix for each finding. */
 import { resolve } from "node:path";
-import { DoctorChecks, readTarget } from "@sagong/apps/doctor";
 import { realClock } from "@sagong/base/real";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "@sagong/base/terminal";
+import { DoctorChecks, readTarget } from "@sagong/doctor";
 import { findingsJson, findingsText, hasPassed, summaryText } from "@sagong/insight/doctor";
 import { parseEndpoint } from "@sagong/node/images";
 import { NETWORK_KINDS, type NetworkKind, PORT_OFFSET_MAX } from "@sagong/orchestrator/parts";
