@@ -11,7 +11,7 @@ const READS_REQUESTS = /^(?:api|apiserver|kv|network|rpc)\//;
 /** The files whose slow expressions get no long text from a client. */
 const HARMLESS = {
   "api/src/cel/standard/times.ts": "nine digits",
-  "api/src/extensions/backup/backup-settings.ts": "the administrator's settings",
+  "addons/src/annotations/backup/backup-settings.ts": "the administrator's settings",
   "api/src/extensions/pod-check.ts": "our own messages",
   "api/src/kinds/networking/foreign-annotations.ts": "a validated key",
   "apiserver/src/authentication/oidc/check-configuration.ts": "a configuration file",

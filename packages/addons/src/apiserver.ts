@@ -1,7 +1,7 @@
 /** The add-ons of the API server. */
-import { BACKUP } from "@sagong/api/extensions";
 import type { ApiServerAddOns } from "@sagong/apiserver";
 import {
+  BACKUP,
   IMAGE_ACTIONS,
   imageActionPath,
   namesAnnotationError,

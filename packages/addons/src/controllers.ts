@@ -1,9 +1,8 @@
 /** The add-ons of the controller manager. */
 import { GATEWAY_CLASSES, GATEWAYS, HTTP_ROUTES, INGRESS_CLASSES, INGRESSES } from "@sagong/api";
-import { isLoadingDump } from "@sagong/api/extensions";
 import type { ControllerAddOns } from "@sagong/controllers";
 import { AcmeStarter } from "./acme/starter.ts";
-import { restartPolicyOf } from "./annotations/index.ts";
+import { isLoadingDump, restartPolicyOf } from "./annotations/index.ts";
 import { ConfigRestartController } from "./config-restart/reconciler.ts";
 import { SavedClaimController } from "./saved-claims/reconciler.ts";
 import { StartOrderController } from "./start-order/reconciler.ts";

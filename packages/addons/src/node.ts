@@ -1,7 +1,9 @@
 /** The add-ons of a node agent. */
-import { LOADING_DUMP } from "@sagong/api/extensions";
-import { hasPendingDump, type NodeAddOns } from "@sagong/node/for-add-ons";
+import { rmSync } from "node:fs";
+import type { NodeAddOns } from "@sagong/node/for-add-ons";
+import { LOADING_DUMP } from "./annotations/index.ts";
 import { openBackups } from "./backups/open-backups.ts";
+import { hasPendingDump, pendingDumpPath } from "./backups/pending-dump.ts";
 import { DOCKER_RULES } from "./docker-pods/docker-rules.ts";
 import { openSentImages } from "./sent-images/open-sent-images.ts";
 
@@ -13,5 +15,6 @@ export const NODE_ADD_ONS: NodeAddOns = {
     ...DOCKER_RULES,
     whyUnready: (pod, podDir) => (hasPendingDump(pod, podDir) ? LOADING : undefined),
   },
+  onVolumeRemoved: (folder) => rmSync(pendingDumpPath(folder), { force: true }),
   services: { "/backups": openBackups, "/images/ACTION": openSentImages },
 };

@@ -1,4 +1,40 @@
 /** The annotations, labels and conditions of the add-ons, with their formats. Pure. */
+export {
+  BACKUP,
+  BACKUP_DUMP,
+  BACKUP_PAUSE,
+  BACKUP_RESTORE,
+  parseBackupHook,
+  parseBackupPause,
+  REHEARSAL_OF,
+  RESTORE_ONLY,
+  type SavedClaim,
+  savedClaimsOf,
+  savedIdleClaim,
+} from "./backup/backup-annotations.ts";
+export {
+  BACKUP_CONDITION,
+  BACKUP_GRACE_MS,
+  backupCondition,
+  type BackupState,
+  backupStateOf,
+  isLoadingDump,
+  LOADING_DUMP,
+} from "./backup/backup-condition.ts";
+export {
+  type BackupReply,
+  type BackupRequest,
+  type BackupResults,
+  BACKUPS_PATH,
+  type BackupSnapshot,
+} from "./backup/backup-requests.ts";
+export {
+  BACKUP_CREDENTIALS,
+  backupEntriesOf,
+  BackupSettingError,
+  type BackupSettings,
+  parseBackupSettings,
+} from "./backup/backup-settings.ts";
 export { CONFIGURATION_DIGEST, RESTART_ON_CHANGE } from "./compose/configuration-digest.ts";
 export {
   type Health,

@@ -1,9 +1,6 @@
-import {
-  type AgentContext,
-  type NodeService,
-  serveBackups,
-  VolumeBackups,
-} from "@sagong/node/for-add-ons";
+import type { AgentContext, NodeService } from "@sagong/node/for-add-ons";
+import { serveBackups } from "./serve-backups.ts";
+import { VolumeBackups } from "./volume-backups.ts";
 
 /** Saves and restores the node's local volumes. */
 export function openBackups(agent: AgentContext): NodeService {

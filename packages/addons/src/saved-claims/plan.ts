@@ -1,5 +1,4 @@
 /** Records on a claim that it is backed up, so that its node goes on while it has no pod. Pure. */
-import { BACKUP, BACKUP_RESTORE, RESTORE_ONLY } from "@sagong/api/extensions";
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import {
   hasEnded,
@@ -8,6 +7,7 @@ import {
   PROVISIONED_BY,
   SELECTED_NODE,
 } from "@sagong/api/types";
+import { BACKUP, BACKUP_RESTORE, RESTORE_ONLY } from "../annotations/index.ts";
 
 type Annotations = Readonly<Record<string, string | null>>;
 

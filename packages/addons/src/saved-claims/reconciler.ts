@@ -6,7 +6,6 @@ import {
   PERSISTENT_VOLUMES as VOLUMES,
   PODS,
 } from "@sagong/api";
-import { BACKUP } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, isBoundTo } from "@sagong/api/types";
 import {
@@ -16,6 +15,7 @@ import {
   QueueController,
 } from "@sagong/client/controller";
 import type { IndexDefinition } from "@sagong/client/informer";
+import { BACKUP } from "../annotations/index.ts";
 import { planBackupAnnotations } from "./plan.ts";
 
 const BY_CLAIM: IndexDefinition<Pod> = { keysOf: claimKeys };

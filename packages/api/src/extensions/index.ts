@@ -1,37 +1,7 @@
 /** Sagong's own annotations, labels and conditions. */
-export {
-  allowedBackupFolders,
-  BACKUP,
-  BACKUP_DUMP,
-  BACKUP_FOLDERS,
-  BACKUP_PAUSE,
-  BACKUP_RESTORE,
-  parseBackupHook,
-  parseBackupPause,
-  REHEARSAL_OF,
-  RESTORE_ONLY,
-  RESTORED_AT,
-  type SavedClaim,
-  savedClaimsOf,
-  savedIdleClaim,
-} from "./backup/backup-annotations.ts";
-export {
-  BACKUP_CONDITION,
-  BACKUP_GRACE_MS,
-  backupCondition,
-  type BackupState,
-  backupStateOf,
-  isLoadingDump,
-  LOADING_DUMP,
-} from "./backup/backup-condition.ts";
-export {
-  BACKUP_CREDENTIALS,
-  backupEntriesOf,
-  BackupSettingError,
-  type BackupSettings,
-  parseBackupSettings,
-} from "./backup/backup-settings.ts";
-export { withPipefail } from "./backup/with-pipefail.ts";
+export { allowedBackupFolders, BACKUP_FOLDERS } from "./protected/backup-folders.ts";
+export { RESTORED_AT } from "./restored-at.ts";
+export { withPipefail } from "./shell/with-pipefail.ts";
 export { RELEASE, RELEASED_BY, releasePartOf } from "./protected/release-parts.ts";
 export { RECREATE, RECREATED_KINDS } from "./recreate-annotation.ts";
 export {

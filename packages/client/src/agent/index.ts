@@ -1,12 +1,5 @@
 /** Requests to a node's agent. */
 export { type AgentAddress, agentAddress } from "./agent-address.ts";
-export {
-  type BackupReply,
-  type BackupRequest,
-  type BackupResults,
-  BACKUPS_PATH,
-  type BackupSnapshot,
-} from "./backup-requests.ts";
 export { connectToAgent, type NodeClient } from "./connect-to-agent.ts";
 export type { KubeletConfiguration } from "./kubelet-configuration.ts";
 export { requestAgent } from "./request-agent.ts";

@@ -8,7 +8,7 @@ import {
   BackupSettingError,
   parseBackupPause,
   parseBackupSettings,
-} from "@sagong/api/extensions";
+} from "@sagong/addons/annotations";
 import { errorText } from "@sagong/base";
 import { Fields } from "../source/fields.ts";
 import { ImportError } from "../source/import-error.ts";

@@ -1,5 +1,6 @@
 /** Moves the parts of commands that come from variables out of the pod spec, into its Secret. Pure. */
-import { BACKUP_DUMP, BACKUP_RESTORE, parseBackupHook, withPipefail } from "@sagong/api/extensions";
+import { BACKUP_DUMP, BACKUP_RESTORE, parseBackupHook } from "@sagong/addons/annotations";
+import { withPipefail } from "@sagong/api/extensions";
 import { shellQuoted } from "@sagong/base";
 import type { ComposeProject } from "../compose/load-project.ts";
 import { memberPath } from "../source/fields.ts";

@@ -1,3 +1,4 @@
+import { BACKUP, savedIdleClaim } from "@sagong/addons/annotations";
 import { controllerAddOns } from "@sagong/addons/controllers";
 import {
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
@@ -5,7 +6,6 @@ import {
   PODS,
   STORAGE_CLASSES,
 } from "@sagong/api";
-import { BACKUP, savedIdleClaim } from "@sagong/api/extensions";
 import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import { localVolume } from "@sagong/api/types";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";

@@ -3,7 +3,7 @@
  * Sagong's own components serve, so they need no exporter. Job names matter only for
  * `SagongComponentDown`, which expects kube-prometheus' job names.
  */
-import { BACKUP_GRACE_MS } from "@sagong/api/extensions";
+import { BACKUP_GRACE_MS } from "@sagong/addons/annotations";
 
 export interface RuleGroup {
   readonly name: string;

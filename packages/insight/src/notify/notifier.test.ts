@@ -2,7 +2,13 @@ import { X509Certificate } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { deliveriesOf, NOTIFY_SECRET } from "@sagong/addons/annotations";
+import {
+  BACKUP,
+  backupCondition,
+  type BackupState,
+  deliveriesOf,
+  NOTIFY_SECRET,
+} from "@sagong/addons/annotations";
 import {
   CRON_JOBS,
   EVENTS,
@@ -16,13 +22,7 @@ import {
   SECRETS,
   STATEFUL_SETS,
 } from "@sagong/api";
-import {
-  BACKUP,
-  backupCondition,
-  type BackupState,
-  RELEASE,
-  RELEASED_BY,
-} from "@sagong/api/extensions";
+import { RELEASE, RELEASED_BY } from "@sagong/api/extensions";
 import { microTimeText, timeText } from "@sagong/api/meta";
 import { ApiServer } from "@sagong/apiserver";
 import { seededRandom, silentLogger as logger, VirtualClock } from "@sagong/base";

@@ -11,6 +11,8 @@ import type { ContainerRuntime } from "./runtime/runtime.ts";
 
 export interface NodeAddOns {
   readonly podRules?: PodRules;
+  /** Called after the folder of a local volume was deleted, to remove files beside it. */
+  readonly onVolumeRemoved?: (folder: string) => void;
   /** Opens each service by its route on the agent's server, in the form of `AGENT_ROUTES`. */
   readonly services?: Readonly<Record<string, (agent: AgentContext) => NodeService>>;
 }

@@ -97,7 +97,7 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
     name: "backup-by-hand-expires-others",
     class: "own: deploy",
     mistake: "a backup by hand counts as scheduled, and replaces the backup of its day",
-    file: "packages/node/src/agent/backups/claim-backups.ts",
+    file: "packages/addons/src/backups/claim-backups.ts",
     edits: [
       { find: "const isScheduled = !isForced &&", replace: "const isScheduled = isForced ||" },
     ],
@@ -109,7 +109,7 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
     name: "broken-pipeline-is-backup",
     class: "own: deploy",
     mistake: "only the last program of a dump's pipeline can fail the backup",
-    file: "packages/node/src/agent/backups/run-hook.ts",
+    file: "packages/addons/src/backups/run-hook.ts",
     edits: [{ find: "withPipefail(parseBackupHook(hook))", replace: "parseBackupHook(hook)" }],
     expects: ["good-backup"],
     hints: { seed: 11 },

@@ -16,6 +16,7 @@ import type { IncomingMessage } from "node:http";
 import { tmpdir } from "node:os";
 import { Readable } from "node:stream";
 import { pathToFileURL } from "node:url";
+import type { BackupRequest } from "@sagong/addons/annotations";
 import {
   ApiError,
   ifFound,
@@ -29,7 +30,6 @@ import { LOCAL_PROVISIONER } from "@sagong/api/types";
 import { openReleaseCluster, type ReleaseCluster } from "@sagong/apps/testing";
 import { delay, errorText, seededRandom, silentLogger } from "@sagong/base";
 import type { Command } from "@sagong/base/terminal";
-import type { BackupRequest } from "@sagong/client/agent";
 import type { ComponentDependencies } from "@sagong/client/controller";
 import { ConnectionError, type RestRequest } from "@sagong/client/rest";
 import { removeMachine } from "@sagong/orchestrator/parts";

@@ -13,17 +13,14 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
+import { NODE_ADD_ONS } from "@sagong/addons/node";
+import { pendingDumpPath, VolumeBackups } from "@sagong/addons/testing";
 import { ifFound, isApiError, keyOf, NODES, PODS, SECRETS } from "@sagong/api";
 import type { Container as ContainerSpec, Node, Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { hasEnded, isReady, volumeClaimNames } from "@sagong/api/types";
 import { delay } from "@sagong/base";
 import { type ComponentDependencies, EventRecorder } from "@sagong/client/controller";
-import {
-  LocalProvisioner,
-  pendingDumpPath,
-  VolumeBackups,
-  VolumeError,
-} from "@sagong/node/testing";
+import { LocalProvisioner, VolumeError } from "@sagong/node/testing";
 import { type Container, type Database, ROW } from "../world.ts";
 import { DUMP_HEADING } from "./programs.ts";
 
@@ -80,7 +77,7 @@ export class MemoryServer {
       exec: async (id: string, request: HookRequest) =>
         execHook(this.#running.get(id)?.folder ?? "", request),
     };
-    this.#provisioner = new LocalProvisioner(options, parts);
+    this.#provisioner = new LocalProvisioner(options, { ...parts, addOns: NODE_ADD_ONS });
     this.backups = new VolumeBackups(options, {
       ...parts,
       runtime: runtime as never, // Hooks read only these fields.

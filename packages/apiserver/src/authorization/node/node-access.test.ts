@@ -1,6 +1,6 @@
+import { BACKUP } from "@sagong/addons/annotations";
 import type { AccessAttributes } from "@sagong/api";
 import type { Decision } from "@sagong/api/access";
-import { BACKUP } from "@sagong/api/extensions";
 import { SELECTED_NODE } from "@sagong/api/types";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";

@@ -1,6 +1,6 @@
 /** The volumes of a namespace that are backed up. Pure. */
+import { type SavedClaim, savedClaimsOf, savedIdleClaim } from "@sagong/addons/annotations";
 import type { Stored } from "@sagong/api";
-import { type SavedClaim, savedClaimsOf, savedIdleClaim } from "@sagong/api/extensions";
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, isBoundTo, nodeOfVolume, SELECTED_NODE } from "@sagong/api/types";
 import { CommandError } from "@sagong/client/session";

@@ -1,5 +1,13 @@
 /** Reads an app's state, and sends requests about its backups to node agents. */
 import {
+  backupEntriesOf,
+  type BackupReply,
+  type BackupRequest,
+  type BackupResults,
+  BACKUPS_PATH,
+  type BackupSnapshot,
+} from "@sagong/addons/annotations";
+import {
   ifFound,
   isApiError,
   NODES,
@@ -9,15 +17,7 @@ import {
   SECRETS,
   type Stored,
 } from "@sagong/api";
-import { backupEntriesOf } from "@sagong/api/extensions";
 import type { Node } from "@sagong/api/gen/core-v1";
-import {
-  type BackupReply,
-  type BackupRequest,
-  type BackupResults,
-  BACKUPS_PATH,
-  type BackupSnapshot,
-} from "@sagong/client/agent";
 import { startDeadline } from "@sagong/client/objects";
 import { resourcePath } from "@sagong/client/rest";
 import { CommandError, type Session } from "@sagong/client/session";

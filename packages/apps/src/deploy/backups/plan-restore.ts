@@ -1,4 +1,5 @@
 /** Chooses the server and the snapshot for each restored volume. Pure. */
+import type { BackupSnapshot } from "@sagong/addons/annotations";
 import { tolerates } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { humanDuration, timeText } from "@sagong/api/meta";
@@ -10,7 +11,6 @@ import {
   PROVISIONED_BY,
   volumeClaimNames,
 } from "@sagong/api/types";
-import type { BackupSnapshot } from "@sagong/client/agent";
 import { CommandError } from "@sagong/client/session";
 import { type AppState, type AppVolume, type ClaimPlace, homeOf, isLive } from "./app-volumes.ts";
 

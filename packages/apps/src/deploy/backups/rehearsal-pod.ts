@@ -1,17 +1,20 @@
 /** Derives the pod that loads a dump in a rehearsal from the app's pod. Pure. */
 import {
+  BACKUP,
+  BACKUP_RESTORE,
   COPY_FROM_IMAGE,
   GROUP_ADD,
   HEALTH_CHECK,
   HOSTNAME,
   IMAGE_VOLUMES,
+  RESTORE_ONLY,
   RUN_AS,
   SERVICE_REVISION,
   ULIMITS,
   VOLUME_OWNERS,
   WAIT_FOR_PORT,
 } from "@sagong/addons/annotations";
-import { BACKUP, BACKUP_RESTORE, PROCESS_HANDLER, RESTORE_ONLY } from "@sagong/api/extensions";
+import { PROCESS_HANDLER } from "@sagong/api/extensions";
 import type { Container, Pod, PodSpec, Volume } from "@sagong/api/gen/core-v1";
 import { isLoopback } from "@sagong/api/meta";
 import { CommandError } from "@sagong/client/session";

@@ -1,6 +1,7 @@
 /** Rehearsals with the real API server and a simulated agent. */
+import { BACKUP, BACKUP_RESTORE, RESTORE_ONLY } from "@sagong/addons/annotations";
 import { NAMESPACES, NETWORK_POLICIES, PERSISTENT_VOLUMES, PODS, SECRETS } from "@sagong/api";
-import { BACKUP, BACKUP_RESTORE, JOIN_NETWORK, RESTORE_ONLY } from "@sagong/api/extensions";
+import { JOIN_NETWORK } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";

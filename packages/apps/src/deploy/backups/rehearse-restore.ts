@@ -6,7 +6,12 @@
  * R3 Only a namespace that a rehearsal has created is deleted.
  */
 import { randomUUID } from "node:crypto";
-import { type FetchResult, type ImageAction, imageActionPath } from "@sagong/addons/annotations";
+import {
+  type FetchResult,
+  type ImageAction,
+  imageActionPath,
+  REHEARSAL_OF,
+} from "@sagong/addons/annotations";
 import {
   CONFIG_MAPS,
   ifFound,
@@ -20,7 +25,7 @@ import {
   ROOT_CA_NAME,
   SECRETS,
 } from "@sagong/api";
-import { parseSentImage, REHEARSAL_OF, RELEASE, sentImageReference } from "@sagong/api/extensions";
+import { parseSentImage, RELEASE, sentImageReference } from "@sagong/api/extensions";
 import type { Container, Namespace } from "@sagong/api/gen/core-v1";
 import { configNames, localVolume } from "@sagong/api/types";
 import { errorText } from "@sagong/base";

@@ -1,11 +1,11 @@
 /** The swap of volumes, with the real API server and controller of volumes, and simulated agents. */
+import { BACKUP } from "@sagong/addons/annotations";
 import {
   NAMESPACES,
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
   PERSISTENT_VOLUMES as VOLUMES,
   PODS,
 } from "@sagong/api";
-import { BACKUP } from "@sagong/api/extensions";
 import { localVolume, nodeOfVolume } from "@sagong/api/types";
 import type { Session } from "@sagong/client/session";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";

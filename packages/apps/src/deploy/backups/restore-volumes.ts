@@ -8,6 +8,7 @@
  *
  * No step deletes data. If the command dies, it can be run again.
  */
+import { backupStateOf } from "@sagong/addons/annotations";
 import {
   ifFound,
   keyOf,
@@ -16,7 +17,6 @@ import {
   PODS,
   type Stored,
 } from "@sagong/api";
-import { backupStateOf } from "@sagong/api/extensions";
 import type { PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import { localVolume, SELECTED_NODE } from "@sagong/api/types";
 import { errorText, sleep } from "@sagong/base";

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { NAMES } from "@sagong/addons/annotations";
+import { BACKUP, NAMES } from "@sagong/addons/annotations";
 import { CRON_JOBS, INGRESSES, keyOf, PODS } from "@sagong/api";
-import { BACKUP, NAMES_SERVICE } from "@sagong/api/extensions";
+import { NAMES_SERVICE } from "@sagong/api/extensions";
 import { timeText } from "@sagong/api/meta";
 import { errorLine } from "@sagong/client/session";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";

@@ -1,13 +1,13 @@
 /** `sagong deploy run`: a one-off container with the image and settings of the live release. */
-import { HOSTNAME, WAIT_FOR_PORT } from "@sagong/addons/annotations";
-import { ifFound, keyOf, PODS } from "@sagong/api";
 import {
   BACKUP,
   BACKUP_DUMP,
   BACKUP_RESTORE,
-  NAMES_SERVICE,
-  STAYS_ON_FULL_DISK,
-} from "@sagong/api/extensions";
+  HOSTNAME,
+  WAIT_FOR_PORT,
+} from "@sagong/addons/annotations";
+import { ifFound, keyOf, PODS } from "@sagong/api";
+import { NAMES_SERVICE, STAYS_ON_FULL_DISK } from "@sagong/api/extensions";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { CommandError, type Session, withSignal } from "@sagong/client/session";
 import { chooseApps, listPods } from "../../dev/verbs/project-pods.ts";

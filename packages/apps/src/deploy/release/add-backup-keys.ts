@@ -1,6 +1,6 @@
 /** Lets the existing backups accept a release's RESTIC_PASSWORD, before the release changes anything. */
+import { BACKUP, backupEntriesOf } from "@sagong/addons/annotations";
 import { ifFound, type KubeObject, PERSISTENT_VOLUME_CLAIMS, SECRETS } from "@sagong/api";
-import { BACKUP, backupEntriesOf } from "@sagong/api/extensions";
 import { CommandError, type Session } from "@sagong/client/session";
 import { listPlannedClaims } from "./restore-first.ts";
 import { homeOf, isLive } from "../backups/app-volumes.ts";

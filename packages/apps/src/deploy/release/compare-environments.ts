@@ -1,6 +1,6 @@
 /** Finds what an environment has in common with production. Pure. */
+import { BACKUP, BACKUP_CREDENTIALS } from "@sagong/addons/annotations";
 import type { KubeObject } from "@sagong/api";
-import { BACKUP, BACKUP_CREDENTIALS } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { podTemplateOf } from "../../project/object-kinds.ts";

@@ -1,7 +1,6 @@
 /** Puts the changes of a release into the terms of the Compose file. Pure. */
-import { isNotifySecret } from "@sagong/addons/annotations";
+import { BACKUP, isNotifySecret } from "@sagong/addons/annotations";
 import type { KubeObject } from "@sagong/api";
-import { BACKUP } from "@sagong/api/extensions";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { FieldChange } from "@sagong/api/patch";
 import { isRecord } from "@sagong/base";

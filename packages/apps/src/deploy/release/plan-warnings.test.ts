@@ -1,5 +1,6 @@
+import { BACKUP } from "@sagong/addons/annotations";
 import type { KubeObject } from "@sagong/api";
-import { BACKUP, BACKUP_FOLDERS } from "@sagong/api/extensions";
+import { BACKUP_FOLDERS } from "@sagong/api/extensions";
 import { expect, it } from "vitest";
 import { testObject } from "../../testing/released-app.ts";
 import {

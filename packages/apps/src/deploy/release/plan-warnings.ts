@@ -1,11 +1,7 @@
 /** Names the consequences of a release that its list of changes does not show. Pure. */
+import { BACKUP, backupEntriesOf } from "@sagong/addons/annotations";
 import type { KubeObject } from "@sagong/api";
-import {
-  BACKUP,
-  BACKUP_FOLDERS,
-  backupEntriesOf,
-  allowedBackupFolders,
-} from "@sagong/api/extensions";
+import { allowedBackupFolders, BACKUP_FOLDERS } from "@sagong/api/extensions";
 import type { Node, Secret } from "@sagong/api/gen/core-v1";
 import type { HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";

@@ -1,5 +1,6 @@
+import { BACKUP } from "@sagong/addons/annotations";
 import { forbidden, type Resource } from "@sagong/api";
-import { BACKUP, RESTORED_AT } from "@sagong/api/extensions";
+import { RESTORED_AT } from "@sagong/api/extensions";
 import type { Session } from "@sagong/client/session";
 import { expect, it } from "vitest";
 import { listPlannedClaims, planFirstRestores } from "./restore-first.ts";

@@ -4,6 +4,12 @@
  * a restored cluster, which lacks the claims that were created after its backup.
  */
 import {
+  backupEntriesOf,
+  type BackupSnapshot,
+  type SavedClaim,
+  savedClaimsOf,
+} from "@sagong/addons/annotations";
+import {
   isApiError,
   type KubeObject,
   NAMESPACES,
@@ -12,12 +18,7 @@ import {
   STORAGE_CLASSES,
   type Stored,
 } from "@sagong/api";
-import {
-  backupEntriesOf,
-  RESTORED_AT,
-  type SavedClaim,
-  savedClaimsOf,
-} from "@sagong/api/extensions";
+import { RESTORED_AT } from "@sagong/api/extensions";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { PersistentVolumeClaim, Pod, Secret } from "@sagong/api/gen/core-v1";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
@@ -30,7 +31,6 @@ import {
   nodeOfVolume,
   volumeClaimNames,
 } from "@sagong/api/types";
-import type { BackupSnapshot } from "@sagong/client/agent";
 import { CommandError, type Session } from "@sagong/client/session";
 import { writeObject } from "../../project/apply-plan.ts";
 import { podTemplateOf } from "../../project/object-kinds.ts";

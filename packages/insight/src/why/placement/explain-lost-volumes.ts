@@ -1,6 +1,7 @@
 /** Explains volumes of a pod whose files are on a machine that has left the cluster. Pure. */
+import { savedClaimsOf } from "@sagong/addons/annotations";
 import { NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "@sagong/api";
-import { type EventDetails, savedClaimsOf } from "@sagong/api/extensions";
+import type { EventDetails } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { nodeNamesOfVolume, volumeClaimNames } from "@sagong/api/types";
 import { type Answer, problemAnswer, withNamespace } from "../answer.ts";

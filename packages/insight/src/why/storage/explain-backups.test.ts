@@ -1,4 +1,4 @@
-import { backupCondition, type BackupState } from "@sagong/api/extensions";
+import { backupCondition, type BackupState } from "@sagong/addons/annotations";
 import { expect, it } from "vitest";
 import type { Answer } from "../answer.ts";
 import { Facts } from "../facts.ts";

@@ -1,12 +1,12 @@
 /** Explains the state of a bound claim's backups. Pure. */
-import { PODS, type Stored } from "@sagong/api";
 import {
   BACKUP_CONDITION,
   BACKUP_GRACE_MS,
   backupStateOf,
   savedClaimsOf,
   savedIdleClaim,
-} from "@sagong/api/extensions";
+} from "@sagong/addons/annotations";
+import { PODS, type Stored } from "@sagong/api";
 import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import { type Answer, healthyAnswer, nameOf, problemAnswer, withNamespace } from "../answer.ts";
 import type { Facts } from "../facts.ts";

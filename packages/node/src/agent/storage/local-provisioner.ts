@@ -9,7 +9,6 @@
  * NV3 only folders with a path from `volumeFolder()` are created, used or removed, whatever an object says.
  * NV4 a folder is created only with its volume. A claim whose files are missing gets no pod.
  */
-import { rmSync } from "node:fs";
 import { resolve } from "node:path";
 import {
   ifFound,
@@ -44,7 +43,7 @@ import { removeTreeSync } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
 import { type EventRecorder, referenceTo, WorkQueue } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
-import { pendingDumpPath } from "../pod/volumes/pending-dump.ts";
+import type { NodeAddOns } from "../add-ons.ts";
 import { VolumeError } from "../pod/volumes/volume-context.ts";
 import { forgetVolumeFiles, requireVolumeFiles } from "../pod/volumes/volume-files.ts";
 import { makeVolumeFolder, ownVolumeFolder, volumeFolder } from "./volume-folder.ts";
@@ -57,6 +56,7 @@ export interface LocalProvisionerDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly events: EventRecorder;
+  readonly addOns?: NodeAddOns | undefined;
 }
 
 export class LocalProvisioner {
@@ -65,6 +65,7 @@ export class LocalProvisioner {
   readonly #dataDir: string;
   readonly #client: ObjectClient;
   readonly #events: EventRecorder;
+  readonly #addOns: NodeAddOns | undefined;
   readonly #volumes: Informer<PersistentVolume>;
   readonly #released: WorkQueue;
   readonly #waiting: WorkQueue;
@@ -78,6 +79,7 @@ export class LocalProvisioner {
     this.#dataDir = resolve(dataDir);
     this.#client = dependencies.client;
     this.#events = dependencies.events;
+    this.#addOns = dependencies.addOns;
     this.#volumes = new Informer({ resource: PERSISTENT_VOLUMES }, dependencies);
     this.#released = new WorkQueue((name) => this.#remove(name), dependencies);
     this.claims = new Informer({ resource: PERSISTENT_VOLUME_CLAIMS }, dependencies);
@@ -246,7 +248,7 @@ export class LocalProvisioner {
     if (path === undefined) return;
     removeTreeSync(path);
     forgetVolumeFiles(path);
-    rmSync(pendingDumpPath(path), { force: true });
+    this.#addOns?.onVolumeRemoved?.(path);
     const { signal } = this.#closing;
     const preconditions = { uid: volume.metadata.uid };
     await ifFound(this.#client.delete(PERSISTENT_VOLUMES, { name }, { preconditions, signal }));

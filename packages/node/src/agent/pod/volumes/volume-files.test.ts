@@ -1,8 +1,8 @@
 import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { startEmpty } from "@sagong/addons/testing";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { startEmpty } from "../../backups/restore-volume.ts";
 import { checkVolumeFiles } from "./volume-files.ts";
 
 let dataDir = "";

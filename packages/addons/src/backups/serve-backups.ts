@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { type Clock, errorText, limitJsonDepth } from "@sagong/base";
 import { readStream, waitUntilClosed } from "@sagong/base/real";
-import type { BackupReply, BackupRequest } from "@sagong/client/agent";
+import type { BackupReply, BackupRequest } from "../annotations/index.ts";
 import type { VolumeBackups } from "./volume-backups.ts";
 
 const REQUEST_MAX_BYTES = 2 * 1024 * 1024;

@@ -8,13 +8,13 @@
  */
 import { rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { BACKUP_PAUSE, parseBackupPause, type SavedClaim } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import { IS_LINUX } from "@sagong/base/real";
 import { startDeadline } from "@sagong/client/objects";
 import { runTool } from "@sagong/network/nftables";
-import { folderIdentity } from "../pod/volumes/volume-files.ts";
+import { folderIdentity } from "@sagong/node/for-add-ons";
+import { BACKUP_PAUSE, parseBackupPause, type SavedClaim } from "../annotations/index.ts";
 import { type ClaimRepository, DUMP_SUFFIX, type NewSnapshot } from "./claim-repository.ts";
 import { pausePods } from "./pause-pods.ts";
 import { type HookDependencies, runHook } from "./run-hook.ts";

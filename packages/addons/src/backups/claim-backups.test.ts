@@ -3,10 +3,10 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Resource } from "@sagong/api";
-import { BACKUP, BACKUP_PAUSE, parseBackupSettings } from "@sagong/api/extensions";
 import { localVolume } from "@sagong/api/types";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { BACKUP, BACKUP_PAUSE, parseBackupSettings } from "../annotations/index.ts";
 import { ClaimBackups, type ClaimBackupsDependencies } from "./claim-backups.ts";
 import { ClaimRepository } from "./claim-repository.ts";
 import { type ClaimUser, withOneMoment } from "./save-volume.ts";

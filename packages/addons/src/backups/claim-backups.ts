@@ -21,6 +21,13 @@ import {
   SECRETS,
   type Stored,
 } from "@sagong/api";
+import type { PersistentVolumeClaim, Pod, Secret } from "@sagong/api/gen/core-v1";
+import { isBoundTo, LOCAL_PROVISIONER, nodeOfVolume } from "@sagong/api/types";
+import { backoffMs, type BackoffPolicy, errorText } from "@sagong/base";
+import { syncFolder } from "@sagong/base/real";
+import type { ObjectClient } from "@sagong/client";
+import { type EventRecorder, referenceTo, writeStatus } from "@sagong/client/controller";
+import { checkVolumeFiles, folderIdentity, ownVolumeFolder } from "@sagong/node/for-add-ons";
 import {
   BACKUP_CONDITION,
   backupCondition,
@@ -31,17 +38,9 @@ import {
   backupStateOf,
   parseBackupSettings,
   RESTORE_ONLY,
-} from "@sagong/api/extensions";
-import type { PersistentVolumeClaim, Pod, Secret } from "@sagong/api/gen/core-v1";
-import { isBoundTo, LOCAL_PROVISIONER, nodeOfVolume } from "@sagong/api/types";
-import { backoffMs, type BackoffPolicy, errorText } from "@sagong/base";
-import { syncFolder } from "@sagong/base/real";
-import type { ObjectClient } from "@sagong/client";
-import { type EventRecorder, referenceTo, writeStatus } from "@sagong/client/controller";
-import { pendingDumpPath } from "../pod/volumes/pending-dump.ts";
-import { checkVolumeFiles, folderIdentity } from "../pod/volumes/volume-files.ts";
-import { ownVolumeFolder } from "../storage/volume-folder.ts";
+} from "../annotations/index.ts";
 import type { ClaimRepository } from "./claim-repository.ts";
+import { pendingDumpPath } from "./pending-dump.ts";
 import { runHook } from "./run-hook.ts";
 import {
   BusyVolumeError,

@@ -6,8 +6,8 @@ import { existsSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { BACKUP_FOLDERS } from "@sagong/api/extensions";
 import { errorText, quoteIfNeeded } from "@sagong/base";
-import type { BackupSnapshot } from "@sagong/client/agent";
 import type { RequestLimit } from "@sagong/client/controller";
+import type { BackupSnapshot } from "../annotations/index.ts";
 import { summarizeOutput } from "./output-tail.ts";
 import {
   repositoryAddress,

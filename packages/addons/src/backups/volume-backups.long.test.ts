@@ -20,21 +20,21 @@ import {
   SECRETS,
   STORAGE_CLASSES,
 } from "@sagong/api";
-import {
-  BACKUP,
-  BACKUP_DUMP,
-  BACKUP_FOLDERS,
-  BACKUP_PAUSE,
-  BACKUP_RESTORE,
-  backupCondition,
-  backupStateOf,
-  parseBackupSettings,
-} from "@sagong/api/extensions";
+import { BACKUP_FOLDERS } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { LOCAL_PROVISIONER } from "@sagong/api/types";
 import { realClock } from "@sagong/base/real";
 import { type AgentCluster, eventually, openAgentCluster } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import {
+  BACKUP,
+  BACKUP_DUMP,
+  BACKUP_PAUSE,
+  BACKUP_RESTORE,
+  backupCondition,
+  backupStateOf,
+  parseBackupSettings,
+} from "../annotations/index.ts";
 import { ClaimRepository } from "./claim-repository.ts";
 import { commitRestore, stageRestore } from "./restore-volume.ts";
 

@@ -7,8 +7,8 @@ import type {
   PersistentVolumeClaim,
   PersistentVolumeClaimCondition,
   Pod,
-} from "../../gen/core-v1.ts";
-import { timeText } from "../../meta/time-text.ts";
+} from "@sagong/api/gen/core-v1";
+import { timeText } from "@sagong/api/meta";
 
 export const BACKUP_CONDITION = "sagong.dev/BackedUp";
 /** A backup is overdue if it is not complete this long after its scheduled time. */

@@ -7,9 +7,8 @@ import { once } from "node:events";
 import { glob } from "node:fs/promises";
 import { basename } from "node:path";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { usesCgroupV2 } from "../runtime/cgroups/find-cgroups.ts";
-import { findDescendants, readProc } from "../runtime/proc-files.ts";
-import { findWrappers } from "../runtime/process/container-processes.ts";
+import { findDescendants, findWrappers, readProc } from "@sagong/node/for-add-ons";
+import { usesCgroupV2 } from "@sagong/node/runtime";
 import type { HookDependencies } from "./run-hook.ts";
 
 /** An argument is the freezer of a control group in version 2 or 1, or else a process group. */

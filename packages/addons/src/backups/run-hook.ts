@@ -1,10 +1,11 @@
 /** Runs a backup hook in the first container of a pod, with a file as its input or output. */
 import { createReadStream, createWriteStream } from "node:fs";
 import { pipeline } from "node:stream/promises";
-import { parseBackupHook, withPipefail } from "@sagong/api/extensions";
+import { withPipefail } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock } from "@sagong/base";
-import type { ContainerRuntime } from "../runtime/runtime.ts";
+import type { ContainerRuntime } from "@sagong/node/runtime";
+import { parseBackupHook } from "../annotations/index.ts";
 import { OutputTail } from "./output-tail.ts";
 
 export interface HookCall {

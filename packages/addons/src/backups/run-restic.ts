@@ -8,10 +8,10 @@
 import { spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import type { BackupSettings } from "@sagong/api/extensions";
 import type { Clock } from "@sagong/base";
 import { removeTreeSync } from "@sagong/base/real";
-import { SYSTEM_CALLS } from "../runtime/oci/monitor/system-calls.ts";
+import { SYSTEM_CALLS } from "@sagong/node/for-add-ons";
+import type { BackupSettings } from "../annotations/index.ts";
 import { OutputTail, summarizeOutput } from "./output-tail.ts";
 
 export interface ResticPlace {

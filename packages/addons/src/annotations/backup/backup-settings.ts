@@ -2,10 +2,10 @@
  * The content of a backup Secret. Any user of a namespace can write it, and restic runs as root on
  * the node. So only known keys and known forms of repositories pass. Pure.
  */
+import { decodeBase64 } from "@sagong/api/codec";
+import type { Secret } from "@sagong/api/gen/core-v1";
+import { type CronTimes, cronTimes } from "@sagong/api/meta";
 import { decodeUtf8, errorText } from "@sagong/base";
-import { decodeBase64 } from "../../codec/base64.ts";
-import type { Secret } from "../../gen/core-v1.ts";
-import { type CronTimes, cronTimes } from "../../meta/cron-times.ts";
 
 export type BackupRepository = { readonly text: string } & (
   | { readonly kind: "folder" | "s3" }

@@ -5,23 +5,23 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { keyText } from "@sagong/api";
+import { allowedBackupFolders } from "@sagong/api/extensions";
+import type { Node, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
+import { hasEnded, SELECTED_NODE, volumeClaimNames } from "@sagong/api/types";
+import { errorText, KeyMutex, type Logger, MetricsRegistry } from "@sagong/base";
+import { removeTreeSync } from "@sagong/base/real";
+import { RequestLimit, WorkQueue } from "@sagong/client/controller";
+import type { Informer } from "@sagong/client/informer";
+import { type NodeAgentOptions, volumeFolder } from "@sagong/node";
 import {
-  allowedBackupFolders,
+  type BackupRequest,
+  type BackupResults,
   type BackupSettings,
   type BackupState,
   parseBackupSettings,
   savedClaimsOf,
   savedIdleClaim,
-} from "@sagong/api/extensions";
-import type { Node, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
-import { hasEnded, SELECTED_NODE, volumeClaimNames } from "@sagong/api/types";
-import { errorText, KeyMutex, type Logger, MetricsRegistry } from "@sagong/base";
-import { removeTreeSync } from "@sagong/base/real";
-import type { BackupRequest, BackupResults } from "@sagong/client/agent";
-import { RequestLimit, WorkQueue } from "@sagong/client/controller";
-import type { Informer } from "@sagong/client/informer";
-import type { NodeAgentOptions } from "../agent-options.ts";
-import { volumeFolder } from "../storage/volume-folder.ts";
+} from "../annotations/index.ts";
 import { ClaimBackups, type ClaimBackupsDependencies } from "./claim-backups.ts";
 import { ClaimRepository, DUMP_SUFFIX } from "./claim-repository.ts";
 import { commitRestore, stageContainer, stageRestore, startEmpty } from "./restore-volume.ts";

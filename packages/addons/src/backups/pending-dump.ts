@@ -4,9 +4,9 @@
  * not backed up.
  */
 import { existsSync, readlinkSync } from "node:fs";
-import { savedClaimsOf } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { volumeDir } from "./prepare-volumes.ts";
+import { volumeDir } from "@sagong/node/for-add-ons";
+import { savedClaimsOf } from "../annotations/index.ts";
 
 export function pendingDumpPath(volumeFolder: string): string {
   return `${volumeFolder}.pending-dump`;

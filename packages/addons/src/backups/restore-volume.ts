@@ -7,17 +7,15 @@
  */
 import { chmodSync, existsSync, lstatSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { isStopRequested } from "@sagong/addons/annotations";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { IS_LINUX, removeTree, removeTreeSync, syncFolder } from "@sagong/base/real";
-import type { BackupResults } from "@sagong/client/agent";
 import { runTool } from "@sagong/network/nftables";
-import { pendingDumpPath } from "../pod/volumes/pending-dump.ts";
-import { checkVolumeFiles, forgetVolumeFiles } from "../pod/volumes/volume-files.ts";
-import type { ContainerRuntime } from "../runtime/runtime.ts";
-import { makeVolumeFolder } from "../storage/volume-folder.ts";
+import { checkVolumeFiles, forgetVolumeFiles, makeVolumeFolder } from "@sagong/node/for-add-ons";
+import type { ContainerRuntime } from "@sagong/node/runtime";
+import { type BackupResults, isStopRequested } from "../annotations/index.ts";
 import { type ClaimRepository, DUMP_SUFFIX } from "./claim-repository.ts";
+import { pendingDumpPath } from "./pending-dump.ts";
 import { SCRATCH_PREFIX } from "./run-restic.ts";
 
 export interface RestoreChoice {

@@ -3,8 +3,8 @@
  * in its container, and because the claim templates of a StatefulSet cannot change. A controller
  * copies `BACKUP` and `BACKUP_RESTORE` to the claim, for the times when it has no pod. Pure.
  */
+import type { PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import { limitJsonDepth, parseDurationMs } from "@sagong/base";
-import type { Node, PersistentVolumeClaim, Pod } from "../../gen/core-v1.ts";
 
 /** Names the Secret with the repository, the schedule and the credentials. */
 export const BACKUP = "sagong.dev/backup";
@@ -16,12 +16,8 @@ export const BACKUP_DUMP = "sagong.dev/backup-dump";
 export const BACKUP_RESTORE = "sagong.dev/backup-restore";
 /** The longest pause of a volume's writers, or `false` for backups that are not from one moment. */
 export const BACKUP_PAUSE = "sagong.dev/backup-pause";
-/** A Node annotation: the folders that may be repositories, separated by commas. */
-export const BACKUP_FOLDERS = "sagong.dev/backup-folders";
 /** A label of a scratch Namespace: the namespace whose backups it holds. */
 export const REHEARSAL_OF = "sagong.dev/rehearsal-of";
-/** On the namespace kube-system: the time of the cluster's last restore. */
-export const RESTORED_AT = "sagong.dev/restored-at";
 
 const PAUSE_MS_MAX = 3_600_000;
 
@@ -81,11 +77,4 @@ export function parseBackupHook(text: string): readonly string[] {
   }
   if (words.length > 0 && words.every((word) => typeof word === "string")) return words;
   throw new Error(invalid);
-}
-
-export function allowedBackupFolders(node: Node | undefined): readonly string[] {
-  return (node?.metadata.annotations?.[BACKUP_FOLDERS] ?? "")
-    .split(",")
-    .map((folder) => folder.trim().replace(/(?<=.)\/$/, ""))
-    .filter((folder) => folder !== "");
 }
