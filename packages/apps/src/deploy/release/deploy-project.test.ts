@@ -183,12 +183,10 @@ it("deploy() carries the files of a stopped copy into a claim, which a failed re
     if (isEnding) void ifFound(cluster.client.delete(PODS, key, { gracePeriodSeconds: 0 }));
   });
   const requests: string[] = [];
-  const { json } = ApiCalls.prototype;
-  const node = vi.spyOn(ApiCalls.prototype, "json").mockImplementation(async function (
-    this: ApiCalls,
-    request,
-  ) {
-    if (!request.path.includes("/proxy/")) return json.call(this, request);
+  const { calls } = cluster.session("carry");
+  const json = calls.json.bind(calls);
+  const node = vi.spyOn(ApiCalls.prototype, "json").mockImplementation(async (request) => {
+    if (!request.path.includes("/proxy/")) return json(request);
     const { action, path = "" } = request.body as Record<string, string>;
     const { annotations } = (await cluster.client.get(PODS, key)).metadata;
     requests.push(`${action} ${path} ${annotations?.["sagong.dev/run-request"]}`);
