@@ -299,9 +299,9 @@ export class LiveProject {
     const manifests = this.#project.manifests.map((manifest) => {
       const { object } = manifest;
       const development = this.#developments.get(object.metadata.name ?? "");
-      return development
-        ? { ...manifest, object: applyDevOverrides(object, development) }
-        : manifest;
+      if (!development) return manifest;
+      const changed = applyDevOverrides(object, development);
+      return { ...manifest, kind: changed.kind ?? manifest.kind, object: changed };
     });
     const { app, deploy } = this.#options;
     this.#apps = await deploy(manifests);
