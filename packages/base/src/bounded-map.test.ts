@@ -17,7 +17,7 @@ it.each(["set", "getOrInsert"] as const)("BoundedMap keeps its limit through %s(
 
 it("getOrInsertComputed() computes a value once, also if it is undefined", () => {
   const map = new BoundedMap<string, undefined>(2);
-  const compute = vi.fn(() => undefined);
+  const compute = vi.fn<(key: string) => undefined>();
   for (const key of ["a", "a", "b", "c"]) map.getOrInsertComputed(key, compute);
   expect(compute.mock.calls).toEqual([["a"], ["b"], ["c"]]);
   expect(map.size).toBe(2);
