@@ -60,7 +60,11 @@ describe.skipIf(!hasMachines() || findTool("kubectl") === undefined)("a lost con
 
   beforeAll(async () => {
     plane = await ControlPlane.open({ a: "10.31.0.1", b: "10.31.0.2", c: "10.31.0.3" });
-    await plane.start("a", `init --node-name a --apiserver-cert-extra-sans api.test ${KEPT_FLAGS}`);
+    await plane.start("a", `init --node-name a --apiserver-cert-extra-sans api.test`);
+    // The machines that join must also get a flag that was set after the first start.
+    await plane
+      .machine("a")
+      .runOrThrow(`${SAGONG} init --data-dir ${plane.folder("a")} ${KEPT_FLAGS}`);
     for (const name of ["b", "c"]) {
       await plane.start(name, `${await plane.joinArguments("a")} --node-name ${name}`);
     }

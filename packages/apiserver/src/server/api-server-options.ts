@@ -24,6 +24,8 @@ export interface StartApiServerOptions {
   readonly pkiDir: string;
   /** Whether machines with a suitable token may join the control plane and get the keys in `pkiDir`. */
   readonly sharesKeys?: boolean | undefined;
+  /** Reads the API server flags that such a machine inherits. They can change while the server runs. */
+  readonly readSharedFlags?: (() => Promise<readonly string[] | undefined>) | undefined;
   /** Extra names and addresses for the server's certificate, for example a load balancer's. */
   readonly certSans?: readonly string[] | undefined;
   /**

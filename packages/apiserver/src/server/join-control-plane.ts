@@ -19,6 +19,8 @@ export interface ControlPlaneSecrets {
   readonly keys: SharedKeys;
   /** Client URLs of the store members. */
   readonly storeEndpoints: readonly string[];
+  /** The `--apiserver-arg` flags of the machine that answers. */
+  readonly apiServerArgs?: readonly string[] | undefined;
 }
 
 export interface KeySharing {

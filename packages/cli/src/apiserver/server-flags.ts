@@ -1,4 +1,5 @@
 /** Reads the command line of an API server, for `sagong apiserver` and `sagong envtest`. */
+import { dirname } from "node:path";
 import {
   DEFAULT_NODE_PORTS,
   DEFAULT_SERVICE_IPS,
@@ -136,6 +137,10 @@ function optionsOf(flags: Flags, surroundings: DaemonDependencies): StartApiServ
     kubeletCertificateAuthority: flags.kubeletCertificateAuthority,
     metricsFile: flags.metricsFile,
     sharesKeys: flags.shareKeys,
+    readSharedFlags: async () => {
+      const { readMachineRecord } = await import("@sagong/orchestrator/parts"); // Machines rarely join.
+      return readMachineRecord(dirname(flags.certDir))?.apiServerArgs;
+    },
     kubeconfig: flags.kubeconfig,
     storageForm: flags.storageMediaType,
     bindAddress: flags.bindAddress,

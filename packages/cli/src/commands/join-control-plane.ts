@@ -75,11 +75,7 @@ async function joinOrResume(
   const wanted = { endpoint, address, nodeName: name, token, hashes, encrypt: flags.encrypt };
   const found = await findControlPlane(wanted, dependencies);
   // An API server without the cluster's flags would store secrets in clear text, or admit more.
-  const { merged } = mergeApiServerArgs(
-    found.settings.apiServerArgs,
-    flags.apiserverArg,
-    flags.forget,
-  );
+  const { merged } = mergeApiServerArgs(found.apiServerArgs, flags.apiserverArg, flags.forget);
   if (typeof parseApiServerArgs(merged, { command: "join", io }) === "number") {
     throw new ClusterError(
       `Cannot join with the cluster's API server flags: ${merged.join(" ")}; copy their files from another machine, change one with --apiserver-arg, or remove it with --forget`,

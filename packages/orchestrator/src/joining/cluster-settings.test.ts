@@ -15,8 +15,6 @@ function roundTripSettings(settings: ClusterSettings, endpoint: string): Cluster
 
 it("readSettings() round-trips, and distinguishes a load balancer from a machine", () => {
   expect(roundTripSettings(SETTINGS, "10.0.0.1:6443")).toEqual(SETTINGS);
-  const flagged = { ...SETTINGS, apiServerArgs: ["--a=b=c", "--audit-log-compress", "--n=1"] };
-  expect(roundTripSettings(flagged, "10.0.0.1:6443")).toEqual(flagged);
   const named = { ...SETTINGS, certSans: ["api.example.com", "fd00::9"] };
   expect(roundTripSettings(named, "10.0.0.1:6443")).toEqual(named);
   for (const loadBalancer of ["api.example.com:443", "[fd00::9]:6443"]) {

@@ -21,8 +21,6 @@ export interface ClusterSettings {
   readonly loadBalancerIps?: string | undefined;
   /** Additional names and addresses in the certificate of every API server. */
   readonly certSans?: readonly string[] | undefined;
-  /** Flags of the first machine's API server, which machines that join inherit. */
-  readonly apiServerArgs?: readonly string[] | undefined;
   /** `host:port` of a load balancer in front of the API servers. `toSettingsConfigMaps` gets it separately. */
   readonly loadBalancer?: string | undefined;
 }
@@ -38,32 +36,16 @@ export const KUBEADM_CONFIG = { namespace: "kube-system", name: "kubeadm-config"
 export const KUBELET_CONFIG = { namespace: "kube-system", name: "kubelet-config" } as const;
 
 export function toSettingsConfigMaps(
-  {
-    podIps,
-    serviceIps,
-    dnsDomain,
-    clusterDns,
-    loadBalancerIps,
-    certSans = [],
-    apiServerArgs = [],
-  }: ClusterSettings,
+  { podIps, serviceIps, dnsDomain, clusterDns, loadBalancerIps, certSans = [] }: ClusterSettings,
   /** Address of the control plane: `host:port`. */
   controlPlaneEndpoint: string,
 ): readonly ConfigMap[] {
-  const extraArgs = apiServerArgs.map((arg) => {
-    const [name, value] = arg.slice("--".length).split(/=(.*)/s);
-    return { name, value };
-  });
-  const apiServer = {
-    ...(certSans.length === 0 ? {} : { certSANs: certSans }),
-    ...(extraArgs.length === 0 ? {} : { extraArgs }),
-  };
   const cluster = {
     apiVersion: "kubeadm.k8s.io/v1beta4",
     kind: "ClusterConfiguration",
     clusterName: "kubernetes",
     controlPlaneEndpoint,
-    ...(Object.keys(apiServer).length === 0 ? {} : { apiServer }),
+    ...(certSans.length === 0 ? {} : { apiServer: { certSANs: certSans } }),
     kubernetesVersion: `v${KUBERNETES_VERSION}`,
     networking: {
       dnsDomain,
@@ -93,14 +75,9 @@ export function toSettingsConfigMaps(
 export function readSettings(kubeadm: ConfigMap, kubelet: ConfigMap): ClusterSettings {
   const cluster = recordOrEmpty(parseKubernetesYaml(kubeadm.data?.["ClusterConfiguration"] ?? ""));
   const networking = recordOrEmpty(cluster["networking"]);
-  const flagsOf = (component: string): readonly Readonly<Record<string, unknown>>[] => {
-    const { extraArgs } = recordOrEmpty(cluster[component]);
-    return Array.isArray(extraArgs) ? extraArgs.map(recordOrEmpty) : [];
-  };
-  const apiServerArgs = flagsOf("apiServer").map(
-    ({ name, value }) => `--${String(name)}${typeof value === "string" ? `=${value}` : ""}`,
-  );
-  const pool = flagsOf("controllerManager").find(({ name }) => name === POOL_FLAG)?.["value"];
+  const { extraArgs } = recordOrEmpty(cluster["controllerManager"]);
+  const flags = Array.isArray(extraArgs) ? extraArgs.map(recordOrEmpty) : [];
+  const pool = flags.find(({ name }) => name === POOL_FLAG)?.["value"];
   const { clusterDNS = [], clusterDomain } = recordOrEmpty(
     parseKubernetesYaml(kubelet.data?.["kubelet"] ?? ""),
   );
@@ -117,7 +94,6 @@ export function readSettings(kubeadm: ConfigMap, kubelet: ConfigMap): ClusterSet
     dnsDomain: typeof clusterDomain === "string" ? clusterDomain : "cluster.local",
     clusterDns: clusterDNS.map(String),
     loadBalancerIps: typeof pool === "string" ? pool : undefined,
-    ...(apiServerArgs.length === 0 ? {} : { apiServerArgs }),
     ...(Array.isArray(certSANs)
       ? namesOf(certSANs.map(String), cluster["controlPlaneEndpoint"])
       : {}),

@@ -33,6 +33,7 @@ import { nodeStoreFolder, readDockerConfig } from "@sagong/node/images";
 import { CNI_BIN_DIRS, hostSecrets, openNodeRuntime, readNetworkList } from "@sagong/node/runtime";
 import { startScheduler } from "@sagong/scheduler";
 import { loadSchedulerConfiguration } from "@sagong/scheduler/config";
+import { readMachineRecord } from "../layout/cluster-record.ts";
 import {
   cniConfDir,
   componentFlags,
@@ -97,6 +98,7 @@ export async function runApiServer(
       certSans: layout.certSans,
       kubeconfig: localKubeconfig(layout),
       sharesKeys: layout.machine !== undefined,
+      readSharedFlags: async () => readMachineRecord(layout.dataDir)?.apiServerArgs,
       metricsFile: layout.metricsFile,
       bindAddress: layout.machine === undefined ? HOST : layout.address,
       objectHost: HOST,

@@ -14,7 +14,7 @@ export async function publishJoinInfo(
   layout: ClusterLayout,
   { client, ca }: { readonly client: ObjectClient; readonly ca: string },
 ): Promise<void> {
-  const { podIps, serviceIps, podDns, loadBalancerIps, certSans, apiServerArgs } = layout;
+  const { podIps, serviceIps, podDns, loadBalancerIps, certSans } = layout;
   // The first machine has already published this. Its address works for all machines while it runs.
   if (layout.machine !== undefined && layout.hasRun) {
     await publishCaCertificate(ca, client);
@@ -22,11 +22,7 @@ export async function publishJoinInfo(
   }
   const clusterDns = podDns === undefined ? [] : [podDns];
   const network = { podIps, serviceIps, clusterDns, dnsDomain: DNS_DOMAIN, loadBalancerIps };
-  await publishCluster(
-    { server: joinServerOf(layout), ca },
-    { ...network, certSans, apiServerArgs },
-    client,
-  );
+  await publishCluster({ server: joinServerOf(layout), ca }, { ...network, certSans }, client);
 }
 
 /** Publishes a renewed CA through this machine's API server. */

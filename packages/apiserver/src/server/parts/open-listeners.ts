@@ -64,7 +64,7 @@ export async function openListeners(
       ...dependencies,
       isRevoked,
       isStoreReady: () => isReady(store),
-      keySharing: options.sharesKeys === true ? createKeySharing(pkiDir, store) : undefined,
+      keySharing: options.sharesKeys === true ? createKeySharing(options, store) : undefined,
     },
   );
   const objects = serveObjectService(
@@ -93,12 +93,16 @@ export async function openListeners(
   return { port: server.port, url: `https://${hostAndPort(host, server.port)}`, objectUrl };
 }
 
-function createKeySharing(pkiDir: string, store: EtcdClient): KeySharing {
+function createKeySharing(
+  { pkiDir, readSharedFlags }: StartApiServerOptions,
+  store: EtcdClient,
+): KeySharing {
   return {
     secrets: async () => {
       const { members } = await store.memberList();
       const storeEndpoints = members.flatMap(({ clientUrls }) => clientUrls);
-      return { keys: readSharedKeys(pkiDir), storeEndpoints };
+      const apiServerArgs = await readSharedFlags?.();
+      return { keys: readSharedKeys(pkiDir), storeEndpoints, apiServerArgs };
     },
   };
 }
