@@ -40,6 +40,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
   let lan: Lan;
   let a: Machine;
   let b: Machine;
+  let nodeA: ChildProcess;
   let nodeB: ChildProcess;
 
   function start(machine: Machine, ...args: readonly string[]): ChildProcess {
@@ -158,7 +159,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
       "--cluster-cidr=10.244.0.0/16,fd00:244::/48",
     );
     await a.runOrThrow("echo 0 | tee /proc/sys/net/bridge/bridge-nf-call-*tables");
-    startNode(a, "a");
+    nodeA = startNode(a, "a");
     nodeB = startNode(b, "b");
     await retryUntil("both nodes are ready", WAIT_MS, () =>
       kubectlOrThrow("wait", "--for=condition=Ready", "node/a", "node/b", "--timeout=30s"),
@@ -394,6 +395,39 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
       await waitUntilClosed(place, fromPod("other-a"));
     await kubectlOrThrow("delete", "networkpolicy", "nobody-in");
     await readClientAddress(`${v4}:8080`, fromPod("other-a"));
+  });
+
+  it("obey a later network policy on a kernel without bridge netfilter", async () => {
+    await a.runOrThrow(`
+      echo 0 | tee /proc/sys/net/bridge/bridge-nf-call-*tables
+      mount -t tmpfs none /proc/sys/net/bridge`);
+    await run("new-a", "a");
+    await addressesOf("new-a");
+    nodeA.kill("SIGKILL");
+    await once(nodeA, "exit");
+    nodeA = startNode(a, "a");
+    const [v4, v6] = await addressesOf("web-a");
+    const places = [`${v4}:8080`, `[${v6}]:8080`];
+    const clients = ["other-a", "new-a"];
+    for (const name of clients) {
+      const own = await addressesOf(name);
+      const seen = places.map((place) => readClientAddress(place, fromPod(name)));
+      expect(await Promise.all(seen)).toEqual(own);
+    }
+    await applyPolicy("nobody-in", { podSelector: { matchLabels: { app: "client" } } });
+    await Promise.all(
+      clients.flatMap((name) => places.map((place) => waitUntilClosed(place, fromPod(name)))),
+    );
+    await kubectlOrThrow("delete", "networkpolicy", "nobody-in");
+    await readClientAddress(`${v4}:8080`, fromPod("other-a"));
+    expect(await kubectlOrThrow("get", "pod", "web-a", "-o=jsonpath={..restartCount}")).toBe("0");
+
+    await a.runOrThrow(`
+      umount /proc/sys/net/bridge
+      echo 1 | tee /proc/sys/net/bridge/bridge-nf-call-ip*tables`);
+    await retryUntil("the node uses the module again", WAIT_MS, async () =>
+      expect(await a.runOrThrow("nft list tables; ip link")).not.toMatch(/table bridge|PROMISC/),
+    );
   });
 
   it("obey a new network policy while the machine is busy", async () => {

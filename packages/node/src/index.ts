@@ -2,7 +2,6 @@
 export { type NodeAgent, startNodeAgent } from "./agent/agent.ts";
 export type { NodeAgentOptions } from "./agent/agent-options.ts";
 export { hostEnvironment } from "./agent/host-environment.ts";
-export { loadBridgeFilterWithoutRoot } from "./agent/network/bridged-packets.ts";
 export { findFirewallBlocks, type FirewallBlock } from "./agent/network/find-firewall-blocks.ts";
 export type { NodeFacts } from "./agent/node-object.ts";
 export { Heartbeat } from "./agent/node-status/heartbeat.ts";

@@ -29,13 +29,13 @@ const NODE = {
   },
 };
 
-async function isolate(compose: object, namespace: string, hasBridgeFilter = true) {
+async function isolate(compose: object) {
   writeFileSync(join(folder, "compose.yaml"), JSON.stringify(compose));
   const project = await loadProject({ paths: [folder], dataDir: folder, profiles: [] }, {
     env: {},
   } as Io);
-  const session = { namespace, calls: { list: async () => ({ items: [NODE] }) } };
-  return isolateNetworks(project, session as unknown as Session, hasBridgeFilter);
+  const session = { calls: { list: async () => ({ items: [NODE] }) } };
+  return isolateNetworks(project, session as unknown as Session);
 }
 
 it.each([
@@ -58,7 +58,7 @@ it.each([
   };
   addPod("default", "manual");
   for (const [namespace, compose] of Object.entries({ default: SHOP, blog: BLOG })) {
-    for (const { kind, object } of await isolate(compose, namespace)) {
+    for (const { kind, object } of await isolate(compose)) {
       const { name = "" } = object.metadata;
       const template = templateOf(object);
       if (template) addPod(namespace, name, template.metadata?.labels);
@@ -70,11 +70,4 @@ it.each([
   const [source = "", destination = ""] = [addresses.get(from), addresses.get(to)];
   const { isAllowed } = evaluatePolicies({ source, destination, protocol: "TCP", port }, plan);
   expect(isAllowed).toBe(isOpen);
-});
-
-it("isolateNetworks() refuses only a second isolated project without br_netfilter", async () => {
-  const kinds = (await isolate(SHOP, "default", false)).map(({ kind }) => kind);
-  expect(kinds).not.toContain("NetworkPolicy");
-  await expect(isolate(SHOP, "shop", false)).rejects.toThrow("sudo modprobe br_netfilter");
-  await expect(isolate({ ...SHOP, "x-isolated": false }, "shop", false)).resolves.toBeDefined();
 });

@@ -2,18 +2,15 @@
  * Isolates a Compose project from the others in its cluster, as Docker does. Their containers reach
  * only its published ports, and its services in networks that they share.
  */
-import { existsSync } from "node:fs";
 import { NAMES, parseNames } from "@sagong/addons/annotations";
 import { type KubeObject, NODES } from "@sagong/api";
 import { REAL_NODES } from "@sagong/api/extensions";
 import { crc32c, encodeUtf8 } from "@sagong/base";
-import { IS_LINUX } from "@sagong/base/real";
 import type { Manifest } from "@sagong/client/objects";
-import { CommandError, type Session } from "@sagong/client/session";
+import type { Session } from "@sagong/client/session";
 import { isolateProject, podRangesOf, policyOf, toManifest } from "../project/isolate-project.ts";
 import type { DevProject } from "../project/load-project.ts";
 import { templateOf, type WorkloadObject } from "../project/pod-template.ts";
-import { FIRST_NAMESPACE } from "../project/project-records.ts";
 
 /** Marks the pods of a Compose project. With a checksum after a dot, it marks one network's pods. */
 const NETWORK_LABEL = "sagong.dev/network";
@@ -21,8 +18,7 @@ const NETWORK_LABEL = "sagong.dev/network";
 /** Returns the project's manifests with their labels and policies. */
 export async function isolateNetworks(
   project: DevProject,
-  { calls, namespace }: Session,
-  hasBridgeFilter: boolean = !IS_LINUX || existsSync("/proc/sys/net/bridge"),
+  { calls }: Session,
 ): Promise<readonly Manifest[]> {
   const [first] = project.manifests;
   if (!first || !project.workloads.some(({ network }) => network)) return project.manifests;
@@ -30,12 +26,6 @@ export async function isolateNetworks(
   const podRanges = podRangesOf((await calls.list(NODES, { labelSelector: REAL_NODES })).items);
   // Without pod networks, images run only after the user has accepted that with --network=host.
   if (!podRanges || project.isIsolated === false) return manifests;
-  if (!hasBridgeFilter) {
-    if (namespace === FIRST_NAMESPACE) return manifests; // Further projects are refused.
-    throw new CommandError(
-      "Cannot isolate the projects of this cluster: the kernel lacks br_netfilter. Run `sudo modprobe br_netfilter` and start them again, use another --data-dir, or set `x-isolated: false`",
-    );
-  }
   const workloads = project.workloads.map((one) => ({
     ...one,
     ports: one.ports.map((port) => (port.isPublic ? { ...port, hostPort: port.number } : port)),

@@ -2,7 +2,6 @@
 import { resolve } from "node:path";
 import { errorText } from "@sagong/base";
 import { CLUSTER_FOLDER, EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
-import { loadBridgeFilterWithoutRoot } from "@sagong/node";
 import { chooseContainer, type ContainerFlags } from "@sagong/orchestrator/in-container";
 import {
   addClusterAddress,
@@ -251,9 +250,6 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
       const start = isSingle
         ? (await import("@sagong/orchestrator/single")).runSingle
         : runProcesses;
-      // Without br_netfilter, the NAT of a pod's reply is reversed only if the reply goes to the
-      // node.
-      const masqueradesAll = isInNamespace && !(await loadBridgeFilterWithoutRoot());
       const runAt = async (
         advertiseAddress: string | undefined,
         { awaitRestart, sinceMs }: RunTiming,
@@ -266,7 +262,6 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
           refusesImages: kind === "host" && !isChosen,
           lacksLowPorts: kind === "host" && privilegedPortCommand() !== undefined,
           isInNamespace,
-          masqueradesAll,
           hasRun: hasRun(options.dataDir),
         });
         const layout = await applyPublicPorts(planned, rest.publicPorts);

@@ -252,7 +252,6 @@ function proxyArgs(layout: ClusterLayout): readonly string[] {
     ...(serviceRangesToAdd(layout).length === 0
       ? []
       : [`--own-addresses=${serviceRangesToAdd(layout).join(",")}`]),
-    ...(layout.masqueradesAll ? ["--masquerade-all"] : []),
     `--table-name=${proxyTable(layout)}`,
     "--cleanup-on-exit",
     `--healthz-bind-address=${health}`,

@@ -114,8 +114,6 @@ export interface ClusterLayout {
   /** Address pool for services of type LoadBalancer. */
   readonly loadBalancerIps: string;
   readonly proxyMode: ProxyMode;
-  /** Whether the service proxy replaces every client's address with the node's address. */
-  readonly masqueradesAll?: boolean | undefined;
   readonly transport: Transport;
   readonly runtimeConfig: string | undefined;
   readonly emulatedVersion?: string | undefined;
@@ -189,7 +187,6 @@ export function clusterLayout(options: ClusterOptions): ClusterLayout {
     simulatedNodes: options.simulatedNodes,
     address: network.kind === "host" ? HOST : (options.advertiseAddress ?? HOST),
     isInNamespace: options.isInNamespace,
-    masqueradesAll: options.masqueradesAll,
     podIps: network.podIps,
     refusesImages: options.refusesImages,
     serviceIps: network.serviceIps,

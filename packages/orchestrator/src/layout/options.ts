@@ -41,8 +41,6 @@ export interface ClusterOptions {
    * Whether the components run in their own network namespace. Rootless pod networks require this.
    */
   readonly isInNamespace?: boolean | undefined;
-  /** Whether the service proxy replaces every client's address with the node's address. */
-  readonly masqueradesAll?: boolean | undefined;
   /** API versions and resources to serve: kube-apiserver's --runtime-config. */
   readonly runtimeConfig?: string | undefined;
   /** The Kubernetes release whose APIs are served, such as `1.34`. Default: the newest. */

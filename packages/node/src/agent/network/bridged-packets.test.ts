@@ -1,11 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterEach, expect, it } from "vitest";
-import {
-  loadBridgeFilterWithoutRoot,
-  enableBridgeFilter,
-  requireBridgeFilter,
-} from "./bridged-packets.ts";
+import { enableBridgeFilter } from "./bridged-packets.ts";
 
 const folder = mkdtempSync(`${tmpdir()}/bridged-packets-`);
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
@@ -40,25 +36,4 @@ it("a failure to load the module is reported, with the command to run as root", 
   await expect(enableBridgeFilter(folder, refuse)).rejects.toThrow(
     /modprobe: Operation not permitted.*To fix it: sudo modprobe br_netfilter$/,
   );
-});
-
-it("a rootless start checks whether it can load the module from a user namespace", async () => {
-  expect(await loadBridgeFilterWithoutRoot(refuse, folder)).toBe(false);
-  const load = async (program: string, args: readonly string[]): Promise<void> => {
-    if (!args.includes("--map-root-user") || !args.includes("physdev")) return refuse(program);
-    mkdirSync(folder);
-  };
-  expect(await loadBridgeFilterWithoutRoot(load, folder)).toBe(true);
-});
-
-it("requireBridgeFilter() holds back only pods with policies that the kernel cannot enforce", async () => {
-  const lacking = (): Promise<void> => Promise.reject(new Error("sudo modprobe br_netfilter"));
-  await expect(requireBridgeFilter(async () => true, lacking)).rejects.toThrow("sudo modprobe");
-  await expect(requireBridgeFilter(async () => false, lacking)).resolves.toBeUndefined();
-  await expect(
-    requireBridgeFilter(
-      async () => true,
-      async () => {},
-    ),
-  ).resolves.toBeUndefined();
 });

@@ -37,6 +37,6 @@ export function masqueradeRules({ table, own, inside }: MasqueradeOptions): stri
 }
 
 /** Returns commands that remove the table, whether or not it exists. */
-export function tableRemovalCommands(table: string): readonly string[] {
-  return [`table inet ${table}`, `delete table inet ${table}`];
+export function tableRemovalCommands(table: string, family: string = "inet"): readonly string[] {
+  return [`table ${family} ${table}`, `delete table ${family} ${table}`];
 }

@@ -13,7 +13,7 @@ import { WorkQueue } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
 import { Nftables } from "@sagong/network/nftables";
 import type { ContainerRuntime } from "../runtime/runtime.ts";
-import { enableBridgeFilter } from "./bridged-packets.ts";
+import { BridgeFilter } from "./bridged-packets.ts";
 import { findFirewallBlocks } from "./find-firewall-blocks.ts";
 import { openFirewall } from "./machine-firewall.ts";
 import { findLinkMtu, findMtuOfRunningPods, whyIpv6Unavailable } from "./machine-links.ts";
@@ -61,6 +61,9 @@ const KEY = "network";
 /** Interval of the check that wireguard-go still runs. */
 const DEVICE_CHECK_MS = 500;
 const DEVICE_KEY = "device";
+/** Interval of the check whether br_netfilter has been loaded. */
+const MODULE_CHECK_MS = 500;
+const MODULE_KEY = "module";
 
 export class NodeNetwork {
   /** Resolves when the node has its address ranges. */
@@ -76,6 +79,7 @@ export class NodeNetwork {
   readonly #policies: NodePolicies | undefined;
   /** Keeps the ranges of deleted nodes, because open connections still send to them. */
   readonly #encryptedRanges = new Set<string>();
+  readonly #bridge: BridgeFilter;
   #setReady: () => void = () => {};
   #ranges = "";
   /** Reason why policies do not apply between pods of this node. */
@@ -90,10 +94,14 @@ export class NodeNetwork {
     this.#nodes = new Informer({ resource: NODES, labelSelector: REAL_NODES }, dependencies);
     this.#wireguard = wireguardOf(options.dataDir);
     this.#routes = new MachineRoutes(`${options.dataDir}/routes.json`, this.#wireguard.name);
-    const work = async (key: string) => (key === KEY ? this.#sync() : this.#checkDevice());
+    const work = async (key: string): Promise<void> => {
+      if (key === KEY) return this.#sync();
+      return key === DEVICE_KEY ? this.#checkDevice() : this.#checkModule();
+    };
     this.#queue = new WorkQueue(work, dependencies, 1);
     const tables = tableNamesOf(options.dataDir);
     this.#table = tables.pods;
+    this.#bridge = new BridgeFilter(tables.pods);
     const { nodeName, hasRoutes } = options;
     this.#policies = hasRoutes
       ? new NodePolicies({ nodeName, table: tables.policies }, dependencies)
@@ -105,6 +113,11 @@ export class NodeNetwork {
 
   start(): void {
     this.#policies?.start();
+    if (this.#policies)
+      this.#dependencies.runtime.onPodAddresses?.(async (pod, ips) => {
+        await this.#filterBridge();
+        await this.#policies?.admit(pod, ips);
+      });
     this.#nodes.start();
     this.#nodes.onChange((now, before) => {
       if (!now || !before || networkFingerprintOf(now) !== networkFingerprintOf(before))
@@ -133,7 +146,7 @@ export class NodeNetwork {
     if (!self || rangesOf(self).length === 0) return;
     if (!encrypt) await this.#useRanges(self);
     if (!hasRoutes) return;
-    await this.#enableBridgeFilter();
+    await this.#checkBridge();
     const traffic = await this.#connectNodes(self, nodes);
     // Pods must not start before their traffic is encrypted.
     if (encrypt) await this.#useRanges(self);
@@ -225,8 +238,18 @@ export class NodeNetwork {
     this.#blocks = blocks;
   }
 
-  async #enableBridgeFilter(): Promise<void> {
-    const why = await enableBridgeFilter().then(() => undefined, errorText);
+  async #filterBridge(): Promise<void> {
+    await this.#bridge.apply();
+    await this.#checkModule();
+  }
+
+  async #checkModule(): Promise<void> {
+    if (this.#bridge.isOutdated) await this.#bridge.apply();
+    if (this.#bridge.isRouting) this.#queue.addAfter(MODULE_KEY, MODULE_CHECK_MS);
+  }
+
+  async #checkBridge(): Promise<void> {
+    const why = await this.#filterBridge().then(() => undefined, errorText);
     if (why !== undefined && why !== this.#unenforcedReason)
       this.#dependencies.onUnenforced(`between pods of this node: ${why}`);
     this.#unenforcedReason = why;

@@ -9,8 +9,6 @@ import type { ComponentDependencies } from "@sagong/client/controller";
 import { type RunningNetworkPolicies, startNetworkPolicies } from "@sagong/network/network-policy";
 import { Nftables } from "@sagong/network/nftables";
 import type { PodSandboxConfig } from "../runtime/model/pod-sandbox.ts";
-import type { ContainerRuntime } from "../runtime/runtime.ts";
-import { requireBridgeFilter } from "./bridged-packets.ts";
 
 export interface NodePoliciesOptions {
   readonly nodeName: string;
@@ -19,7 +17,6 @@ export interface NodePoliciesOptions {
 }
 
 export interface NodePoliciesDependencies extends ComponentDependencies {
-  readonly runtime: ContainerRuntime;
   /** Called with the reason why policies are not enforced. */
   readonly onUnenforced: (why: string) => void;
 }
@@ -45,7 +42,16 @@ export class NodePolicies {
       const why = errorText(error);
       this.#logger.error("pods cannot start: network policies cannot be enforced", { error: why });
     });
-    this.#dependencies.runtime.onPodAddresses?.((pod, ips) => this.#admit(pod, ips));
+  }
+
+  /** Resolves when the policies apply to a pod that has just got its addresses. */
+  async admit({ namespace, name, uid }: PodSandboxConfig, ips: readonly string[]): Promise<void> {
+    const running = await this.#running;
+    if (!running) return;
+    const { client } = this.#dependencies;
+    const pod = await ifFound(client.get(PODS, { namespace, name }));
+    if (pod?.metadata.uid !== uid) return;
+    await running.admit(pod, ips);
   }
 
   /** Stops. With `isLeft`, the current rules stay for pods that keep running. */
@@ -86,17 +92,5 @@ export class NodePolicies {
       }
       await delay(clock, RETRY_MS, signal);
     }
-  }
-
-  async #admit({ namespace, name, uid }: PodSandboxConfig, ips: readonly string[]): Promise<void> {
-    const running = await this.#running;
-    if (!running) return;
-    const { client } = this.#dependencies;
-    const pod = await ifFound(client.get(PODS, { namespace, name }));
-    if (pod?.metadata.uid !== uid) return;
-    await requireBridgeFilter(
-      async () => (await client.list(NETWORK_POLICIES, { namespace, limit: 1 })).items.length > 0,
-    );
-    await running.admit(pod, ips);
   }
 }

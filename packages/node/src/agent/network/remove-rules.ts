@@ -1,6 +1,6 @@
 /** Removes this node's rules from the machine's packet filter when the agent closes. */
 import { errorText, type Logger } from "@sagong/base";
-import { Nftables } from "@sagong/network/nftables";
+import { Nftables, runTool } from "@sagong/network/nftables";
 import { tableRemovalCommands } from "./masquerade.ts";
 import { removeHostPortTables } from "./remove-host-port-tables.ts";
 
@@ -19,9 +19,13 @@ export async function removeRules(
   logger: Logger,
 ): Promise<void> {
   try {
-    await new Nftables({ command: [...entrance, "nft"] }).run(
-      tableRemovalCommands(table).join("\n"),
-    );
+    const [program, ...args] = [...entrance, "nft"];
+    // Some kernels lack the family `bridge`, so only listed tables are named.
+    const tables = (await runTool(program, [...args, "list", "tables"])).split("\n");
+    const commands = ["inet", "bridge"]
+      .filter((family) => tables.includes(`table ${family} ${table}`))
+      .flatMap((family) => tableRemovalCommands(table, family));
+    await new Nftables({ command: [program, ...args] }).run(commands.join("\n"));
     await removeHostPortTables(entrance);
   } catch (error) {
     logger.warn("network rules of pods were not removed", { error: errorText(error) });

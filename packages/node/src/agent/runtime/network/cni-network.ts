@@ -180,7 +180,12 @@ export class CniNetwork implements PodNetwork {
     try {
       // portmap fails the check of a healthy pod: it looks for IPv4 rules among those for IPv6.
       for (const plugin of list.plugins.filter(({ type }) => type !== "portmap")) {
-        await this.#callPlugin(attachment, plugin, { command: "CHECK", namespace, pod });
+        const call = { command: "CHECK", namespace, pod } as const;
+        await this.#callPlugin(attachment, plugin, call).catch((error: unknown) => {
+          // Without br_netfilter, the node has made its bridge promiscuous.
+          if (!errorText(error).includes("Promisc Mode")) throw error;
+          return this.#callPlugin(attachment, { ...plugin, promiscMode: true }, call);
+        });
       }
       return true;
     } catch (error) {
