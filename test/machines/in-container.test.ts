@@ -17,6 +17,7 @@ import { retryUntil } from "../support/until.ts";
 import { BASE_IMAGE, openPodmanMachine, type PodmanMachine } from "./support/podman-machine.ts";
 
 const SAGONG = `${process.execPath} ${join(repositoryRoot(), "packages/cli/bin/sagong.mjs")}`;
+const OTHER_ACCOUNT = "setpriv --reuid=54322 --regid=54322 --clear-groups";
 const LIMIT_MS = 400_000;
 const COMPOSE = `
 services:
@@ -55,7 +56,7 @@ describe.skipIf(!canRun)("--in podman", { timeout: LIMIT_MS }, () => {
     removeTreeSync(dir);
   }, LIMIT_MS);
 
-  it("sagong start exposes the store and the API to the host, until Ctrl-C", async () => {
+  it("sagong start exposes the API to the host and the store to its user, until Ctrl-C", async () => {
     const flags = `--in podman --base-image ${BASE_IMAGE} --single --members 1 --port-offset 1000`;
     const [enter = "", ...words] = podman.machine.prefix;
     const start = spawn(
@@ -75,10 +76,24 @@ describe.skipIf(!canRun)("--in podman", { timeout: LIMIT_MS }, () => {
     expect(said).toContain("https://127.0.0.1:7442");
     expect(await type(`${SAGONG} wait --for=cluster`)).toBe("cluster condition met");
     await type(`${SAGONG} kv put greeting hello`);
+    const range = `curl -s -m 10 -d '{"key":"${btoa("greeting")}"}'`;
+    const readKeys = `for port in $(ss -Hltn | awk '{ sub(/.*:/, "", $4); print $4 }'); do $AS ${range} 127.0.0.1:$port/v3/kv/range; done;
+      for port in $(seq 61000 61004); do $AS ${range} $(podman inspect -l -f '{{.NetworkSettings.IPAddress}}'):$port/v3/kv/range; done; true`;
+    expect(await type(`AS=; ${readKeys}`)).toContain(btoa("hello"));
+    const refused = await type(`AS='${OTHER_ACCOUNT}'; ${readKeys}`);
+    expect(refused).not.toContain(btoa("hello"));
+    expect(refused).toContain("only from the user who runs the cluster");
+    expect(await type(`${OTHER_ACCOUNT} curl -sS 127.0.0.1:3379/health`)).toContain("true");
+    const pki = ".sagong/pki/etcd";
+    const admin = `--endpoints=https://127.0.0.1:3379 --cacert=${pki}/ca.crt --cert=${pki}/admin.crt --key=${pki}/admin.key`;
+    expect(
+      await type(`${SAGONG} kv ${admin} get --prefix --keys-only /registry/namespaces`),
+    ).toContain("default");
 
     start.kill("SIGINT");
     expect(await ended).toEqual([0, null]);
     expect(await type("podman ps --all --quiet")).toBe("");
+    expect(await type("ss -Hltn")).toBe("");
   });
 
   it("sagong dev keeps its data, and gives pods images, folders and volumes", async () => {

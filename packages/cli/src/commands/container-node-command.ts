@@ -1,6 +1,6 @@
 /**
- * `sagong container-node`: the part of `--in` that runs inside the container. This command is
- * internal. Its caller outside the container always has the same version.
+ * `sagong container-node`: the part of `--in` that runs inside the container, and the relay outside
+ * it. This command is internal. Its caller always has the same version.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -16,8 +16,8 @@ import {
   containerLayout,
   INNER_DATA_DIR,
   openRelays,
-  readContainerNetwork,
-  userAddressFilter,
+  RELAY_KEY,
+  runHostRelay,
 } from "@sagong/orchestrator/in-container";
 import {
   ignoredFlagsWarning,
@@ -38,11 +38,12 @@ export async function containerNodeCommand(
   io: Io,
 ): Promise<number> {
   if (name === "run") return run(args, io);
+  const command = { command: "container-node", dataDir: INNER_DATA_DIR };
+  if (name === "relay")
+    return runForegroundCommand(command, io, () => runHostRelay(args[0] ?? "", io));
   const action = ACTIONS.get(name);
-  if (action) {
-    const command = { command: "container-node", dataDir: INNER_DATA_DIR };
+  if (action)
     return runForegroundCommand(command, io, async () => io.out(JSON.stringify(await action(io))));
-  }
   printError(io, "sagong container-node: only `sagong start --in` runs this command");
   return EXIT_USAGE;
 }
@@ -50,8 +51,7 @@ export async function containerNodeCommand(
 async function run([members = "", ...args]: readonly string[], io: Io): Promise<number> {
   const dataDir = INNER_DATA_DIR;
   const layout = containerLayout({ dataDir, members: Number(members), portOffset: 0 });
-  const isOfUser = userAddressFilter(readContainerNetwork(layout.podIps ?? ""));
-  const close = await openRelays(clusterPorts(layout), isOfUser);
+  const close = await openRelays(clusterPorts(layout), io.env[RELAY_KEY] ?? "");
   try {
     const own = [`--data-dir=${dataDir}`, `--members=${members}`, "--network=pods"];
     const problem = await findNftablesProblem();
@@ -67,7 +67,7 @@ async function run([members = "", ...args]: readonly string[], io: Io): Promise<
 }
 
 /** Waits until the cluster is ready. */
-async function waitForClusterAccess({ signal }: Io): Promise<ClusterAccess> {
+async function waitForClusterAccess({ env, signal }: Io): Promise<ClusterAccess> {
   await waitForClusterReady(INNER_DATA_DIR, { clock: realClock(), signal });
   const members = recordedMembers(INNER_DATA_DIR) ?? 1;
   const layout = containerLayout({ dataDir: INNER_DATA_DIR, members, portOffset: 0 });
@@ -84,7 +84,14 @@ async function waitForClusterAccess({ signal }: Io): Promise<ClusterAccess> {
   const forbidsHostProcesses = !ignoredFlagsWarning(INNER_DATA_DIR, {
     "--host-processes": "never",
   });
-  return { members, ca, pair: { cert, key }, storeFiles, forbidsHostProcesses };
+  return {
+    members,
+    ca,
+    pair: { cert, key },
+    storeFiles,
+    forbidsHostProcesses,
+    relayKey: env[RELAY_KEY],
+  };
 }
 
 /** Digests by name. */

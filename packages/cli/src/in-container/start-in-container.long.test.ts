@@ -1,19 +1,24 @@
 /** `--in docker` with a script in Docker's place. test/machines/in-container.test.ts has a real engine. */
+import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Command } from "@sagong/base/terminal";
 import { type CommandResult, typeCommand } from "@sagong/base/testing";
 import { readContainerRecord } from "@sagong/orchestrator/in-container";
-import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { startCommand } from "../commands/start.ts";
 import { stopCommand } from "../commands/stop.ts";
 
+const SAGONG = join(import.meta.dirname, "../../bin/sagong.mjs");
+const WAIT_MS = 10_000;
 const ACCESS = {
   members: 1,
   ca: "ca",
   pair: { cert: "c", key: "k" },
   storeFiles: { "ca.crt": "" },
+  relayKey: "the key",
 };
 const DOCKER = `#!/bin/sh
 cd "$STATE"
@@ -23,7 +28,9 @@ case "$1 $2" in
 "volume create") echo "$4" >volume ;;
 "volume ls") [ ! -e volume ] || cat volume ;;
 "ps "*) [ ! -e running ] || cat volume ;;
-"run "*) [ -e crash ] || touch running ;;
+"run "*) echo "$SAGONG_RELAY_KEY" >key; [ -e crash ] || touch running ;;
+"port "*) [ -e running ] && echo "127.0.0.1:$(cat port)" ;;
+"wait "*) echo $PPID >relay; while [ -e running ]; do sleep 0.05; done ;;
 "exec "*) [ -e running ] && echo '${JSON.stringify(ACCESS)}' ;;
 "logs "*) printf 'Store … failed\\nsagong start: the disk is full\\n' >&2 ;;
 "stop "*) rm -f running ;;
@@ -34,13 +41,17 @@ let [dir, dataDir] = ["", ""];
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "sagong-in-"));
   dataDir = join(dir, "data");
-  onTestFinished(() => rmSync(dir, { recursive: true }));
+  onTestFinished(async () => {
+    await type(stopCommand);
+    rmSync(dir, { recursive: true });
+  });
+  writeFileSync(join(dir, "port"), "1");
   writeFileSync(join(dir, "docker"), DOCKER, { mode: 0o755 });
 });
 
 const type = (command: Command, line: string = ""): Promise<CommandResult> =>
   typeCommand(
-    command,
+    (args, io) => command(args, { ...io, program: [process.execPath, SAGONG] }),
     ["--data-dir", dataDir, ...line.split(" ").filter(Boolean)],
     new AbortController().signal,
     { PATH: `${dir}:/usr/bin:/bin`, STATE: dir, HTTPS_PROXY: "http://user:secret@proxy" },
@@ -63,7 +74,7 @@ describe("sagong start --in docker", () => {
       "127.0.0.1:6459:61000",
       "127.0.0.1:10097:61001",
       "127.0.0.1:10460:61002",
-      "127.0.0.1:2396:61003",
+      "127.0.0.1::61003",
       "127.0.0.1:8080:30080/tcp",
     ]);
     expect(run).toContain("--env=HTTPS_PROXY ");
@@ -77,6 +88,24 @@ describe("sagong start --in docker", () => {
     expect(await type(startCommand, "-d")).toMatchObject({ code: 0 });
     expect(calls("run")).toEqual([run, expect.stringMatching(/:6459:.* 1$/)]);
     expect(calls("volume create")).toHaveLength(1);
+  });
+
+  it("reaches the store with a key that no argument shows, also after the relay was killed", async () => {
+    await using echo = createServer((socket) => socket.pipe(socket)).listen(0, "127.0.0.1");
+    await once(echo, "listening");
+    writeFileSync(join(dir, "port"), String((echo.address() as AddressInfo).port));
+    const send = async (): Promise<string> =>
+      (await connect(2_396, "127.0.0.1").end("hello").toArray()).join("");
+    const read = (name: string): string => readFileSync(join(dir, name), "utf8").trim();
+    await start();
+    expect(await send()).toBe(`${read("key")}hello`);
+    expect(read("calls")).not.toContain(read("key"));
+
+    await vi.waitFor(() => expect(read("relay")).toMatch(/^\d+$/), WAIT_MS);
+    process.kill(Number(read("relay")), "SIGKILL");
+    await vi.waitFor(() => expect(send()).rejects.toThrow("ECONNREFUSED"), WAIT_MS);
+    await start();
+    expect(await send()).toBe(`${ACCESS.relayKey}hello`);
   });
 
   it("does not replace the data of a lost volume with an empty cluster", async () => {

@@ -1,12 +1,12 @@
 /**
- * A cluster in one privileged container. The engine knows whether the cluster runs, so no process
- * has to keep running on this machine. Each start creates a new container. The data is on a volume
- * with the container's name.
+ * A cluster in one privileged container. The engine knows whether the cluster runs. Each start
+ * creates a new container. The data is on a volume with the container's name.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { IS_LINUX, replaceFile } from "@sagong/base/real";
+import { delay } from "@sagong/base";
+import { IS_LINUX, realClock, replaceFile } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
 import { renewKubeconfig } from "@sagong/client/pki";
 import { isPortFree } from "../layout/check-ports.ts";
@@ -19,6 +19,7 @@ import {
   removeOwnFiles,
   listUnexpectedEntries,
 } from "../layout/own-files.ts";
+import { CLIENT_PORT } from "../layout/ports.ts";
 import type { Progress } from "../run/progress.ts";
 import { BASE_IMAGE, type ContainerChoice } from "./choose-container.ts";
 import {
@@ -28,6 +29,7 @@ import {
   writeContainerRecord,
 } from "./container-record.ts";
 import { Engine, type EngineCall } from "./engine.ts";
+import { startHostRelay } from "./host-relay.ts";
 import { ensureNodeImage } from "./node-image.ts";
 import type { ClusterAccess } from "./node-messages.ts";
 import {
@@ -35,6 +37,7 @@ import {
   clusterPorts,
   containerLayout,
   LABEL,
+  RELAY_KEY,
   runArguments,
   sharedFolders,
 } from "./run-arguments.ts";
@@ -49,7 +52,7 @@ export interface ContainerStartOptions extends Omit<ContainerChoice, "engine"> {
 }
 
 export interface ContainerContext {
-  readonly io: Pick<Io, "env" | "signal">;
+  readonly io: Pick<Io, "env" | "program" | "signal">;
   readonly progress: Progress;
 }
 
@@ -58,6 +61,10 @@ const STOP_SECONDS = 120;
 /** Number of output lines from the container that are shown to explain a failed start. */
 const LAST_LINES = 20;
 const NAME_CHARACTERS_MAX = 30;
+const KEY_BYTES = 16;
+/** Maximum wait for the relay's end. The port may belong to another program instead. */
+const RELAY_END_MS = 5_000;
+const RELAY_POLL_MS = 50;
 
 export class ContainerCluster {
   readonly engine: Engine;
@@ -140,14 +147,21 @@ export class ContainerCluster {
     });
     await engine.tryRun(["rm", name]); // Left by a restart of the machine. One that runs is refused.
     return progress.step(`Cluster in the container ${name}`, async () => {
-      await engine.run(args).catch(async (error: unknown) => {
+      const key = randomBytes(KEY_BYTES).toString("hex");
+      const withKey = new Engine(engine.name, { ...io.env, [RELAY_KEY]: key });
+      await withKey.run(args).catch(async (error: unknown) => {
         await engine.tryRun(["rm", name]);
         throw error;
       });
-      return this.ready().catch(async (error: unknown) => {
+      try {
+        await startHostRelay(this.#record, { layout, key }, io).catch((cause: unknown) =>
+          this.#explainFailure(cause),
+        );
+        return await this.ready();
+      } catch (error) {
         await this.stop();
         throw error;
-      });
+      }
     });
   }
 
@@ -159,22 +173,20 @@ export class ContainerCluster {
     wanted: { readonly hostProcesses?: string | undefined } = {},
   ): Promise<ClusterLayout> {
     const { io, progress } = this.#context;
-    const answer = await this.runSagong(["container-node", "access"], io).catch(
-      async (cause: unknown) => {
-        io.signal.throwIfAborted();
-        throw (await this.isRunning())
-          ? cause
-          : new ClusterError(await this.#readStartError(), { cause });
-      },
+    const answer = await this.runSagong(["container-node", "access"], io).catch((cause: unknown) =>
+      this.#explainFailure(cause),
     );
     const told = JSON.parse(answer) as ClusterAccess; // Sagong has written this JSON.
-    const { members, ca, pair, storeFiles, forbidsHostProcesses } = told;
+    const { members, ca, pair, storeFiles, forbidsHostProcesses, relayKey: key } = told;
     if (wanted.hostProcesses === "never" && !forbidsHostProcesses)
       throw new ClusterError(
         "The cluster already runs, so --host-processes never has no effect. To use it, stop the cluster first with `sagong stop`.",
       );
     const { portOffset = 0 } = this.#record;
     const layout = containerLayout({ dataDir: this.#dataDir, members, portOffset });
+    // The relay may have been killed, for example by a logout.
+    if (key !== undefined && this.#record.wasReady && (await this.#isStorePortFree()))
+      await startHostRelay(this.#record, { layout, key }, io);
     const access = { server: layout.apiUrl, ca, user: "kubernetes-admin", pair };
     renewKubeconfig(layout.kubeconfig, access, { say: progress.say });
     mkdirSync(layout.storePkiDir, { recursive: true });
@@ -196,6 +208,8 @@ export class ContainerCluster {
     try {
       await this.engine.run(["stop", "-t", String(STOP_SECONDS), this.name]);
       await this.engine.run(["rm", this.name]);
+      for (let ms = 0; ms < RELAY_END_MS && !(await this.#isStorePortFree()); ms += RELAY_POLL_MS)
+        await delay(realClock(), RELAY_POLL_MS);
     } catch (error) {
       if (await this.isRunning()) throw error; // Otherwise there is none, or another command was faster.
     }
@@ -233,10 +247,18 @@ export class ContainerCluster {
     return isListed(this.engine, this.name, ["volume", "ls"], "Name");
   }
 
-  async #readStartError(): Promise<string> {
+  #isStorePortFree(): Promise<boolean> {
+    return isPortFree(CLIENT_PORT + (this.#record.portOffset ?? 0));
+  }
+
+  /** Rejects with the container's own error if it has ended, or else with `cause`. */
+  async #explainFailure(cause: unknown): Promise<never> {
+    this.#context.io.signal.throwIfAborted();
+    if (await this.isRunning()) throw cause;
     const { err } = await this.engine.tryRun(["logs", `--tail=${LAST_LINES}`, this.name]);
     const [, message] = /^sagong start: ([\s\S]*)$/m.exec(err) ?? [];
-    return (message ?? `the container ended before the cluster was ready:\n${err}`).trimEnd();
+    const text = message ?? `the container ended before the cluster was ready:\n${err}`;
+    throw new ClusterError(text.trimEnd(), { cause });
   }
 }
 

@@ -52,7 +52,7 @@ export class Engine {
     // A separate process group does not receive the terminal's Ctrl-C. On Windows, this option
     // would open a window.
     const detached = !IS_WINDOWS;
-    const child = spawn(this.name, args, { env: this.#env, signal, detached });
+    const child = spawn(this.name, args, { env: this.#env, signal, detached, windowsHide: true });
     const texts = { out: "", err: "" };
     for (const [name, stream] of [
       ["out", child.stdout],

@@ -9,4 +9,6 @@ export interface ClusterAccess {
   readonly storeFiles: Readonly<Record<string, string>>;
   /** Whether the cluster has `--host-processes=never`. Containers of 0.3.0 do not say. */
   readonly forbidsHostProcesses?: boolean;
+  /** Value of `RELAY_KEY`. */
+  readonly relayKey?: string | undefined;
 }

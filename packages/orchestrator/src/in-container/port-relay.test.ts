@@ -1,12 +1,31 @@
-import { expect, it } from "vitest";
-import { userAddressFilter } from "./port-relay.ts";
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Server } from "node:net";
+import { expect, it, onTestFinished } from "vitest";
+import { openRelays } from "./port-relay.ts";
 
-it("userAddressFilter() accepts the engine's port forwarding, but not pods or other containers", () => {
-  const isOfUser = userAddressFilter({
-    own: ["172.17.0.2/16", "fe80::1/64"],
-    routes: "Iface\tDestination\tGateway\tFlags\neth0\t00000000\t010011AC\t0003\n",
-    podIps: "10.244.0.0/16,fd00:244::/48",
-  });
-  const addresses = ["172.17.0.1", "172.17.0.2", "192.168.65.1", "172.17.0.3", "10.244.0.5", ""];
-  expect(addresses.filter(isOfUser)).toEqual(["172.17.0.1", "172.17.0.2", "192.168.65.1"]);
+const KEY = "0123456789";
+
+async function listen(server: Server): Promise<number> {
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return (server.address() as AddressInfo).port;
+}
+
+it.each([
+  [true, `${KEY}hello`, "hello"],
+  [true, "9876543210hello", ""],
+  [true, "012", ""],
+  [false, "hello", "hello"],
+])("openRelays() with isPrivate=%s passes %j on as %j", async (isPrivate, sent, expected) => {
+  await using echo = createServer((socket) => socket.pipe(socket));
+  const port = await listen(echo);
+  const spare = createServer();
+  const relayPort = await listen(spare);
+  await spare[Symbol.asyncDispose]();
+  onTestFinished(await openRelays([{ port, relayPort, isPrivate }], KEY));
+  const answer = await connect(relayPort, "127.0.0.1").end(sent).toArray();
+  expect(answer.join("")).toBe(expected);
+});
+
+it("openRelays() refuses an empty key", async () => {
+  await expect(openRelays([], "")).rejects.toThrow("expected a key");
 });

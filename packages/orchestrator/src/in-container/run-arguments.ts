@@ -17,6 +17,8 @@ export const INNER_DATA_DIR: string = `${DATA_VOLUME}/cluster`;
 export const PROGRAM_FOLDER = "/usr/local/lib/sagong-node";
 /** Label of images, containers and volumes. */
 export const LABEL = "dev.sagong.role";
+/** Variable with the key that opens the private ports. Each container has a new key. */
+export const RELAY_KEY = "SAGONG_RELAY_KEY";
 
 /** Above the node ports, and above the ports that Linux gives to outgoing connections. */
 const FIRST_RELAY_PORT = 61_000;
@@ -32,7 +34,7 @@ export interface ClusterPort {
   readonly port: number;
   /** Port of its relay in the container. */
   readonly relayPort: number;
-  /** Whether the port needs no credentials. If so, only the user's machine may reach the port. */
+  /** Whether the port needs no credentials. If so, clients come through host-relay.ts. */
   readonly isPrivate: boolean;
 }
 
@@ -54,10 +56,14 @@ export interface ContainerPlan {
 
 export function runArguments(plan: ContainerPlan): readonly string[] {
   const { name, layout, folders, workingDir } = plan;
-  const ports = clusterPorts(layout).map(({ port, relayPort }) => `${HOST}:${port}:${relayPort}`);
+  const ports = clusterPorts(layout).map(
+    // The engine chooses a free port if none is given.
+    ({ port, relayPort, isPrivate }) => `${HOST}:${isPrivate ? "" : port}:${relayPort}`,
+  );
   const variables = [
     `SAGONG_VOLUMES=${containerPath(layout.dataDir)}/volumes`,
     "XDG_DATA_HOME=/var/lib", // Images are then on the volume with a rootless engine, too.
+    RELAY_KEY, // Without a value, because other users can read the arguments.
     ...PROXY_VARIABLES.filter((variable) => plan.env[variable] !== undefined),
   ];
   const volumes = [
