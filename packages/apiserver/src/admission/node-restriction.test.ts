@@ -1,4 +1,12 @@
-import { CERTIFICATE_SIGNING_REQUESTS, LEASES, NAMESPACES, NODES, PODS } from "@sagong/api";
+import {
+  CERTIFICATE_SIGNING_REQUESTS,
+  LEASES,
+  NAMESPACES,
+  NODES,
+  PERSISTENT_VOLUME_CLAIMS,
+  PODS,
+} from "@sagong/api";
+import { SELECTED_NODE } from "@sagong/api/types";
 import { NODE_REQUEST } from "@sagong/fixtures/certificate-requests";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -73,6 +81,22 @@ it("a node cannot name a Secret for backups in the status of its pod", async () 
   await expect(
     clientOf("e").patch(PODS, key, patch, { type: "merge", subresource: "status" }),
   ).rejects.toThrow("cannot update the annotation sagong.dev/backup");
+});
+
+it("a node cannot choose which node reads the backup Secret of a bound claim", async () => {
+  const key = { namespace: "default", name: "saved" };
+  const annotations = { "sagong.dev/backup": "keys", [SELECTED_NODE]: "a" };
+  await cluster.client.create(PERSISTENT_VOLUME_CLAIMS, {
+    metadata: { ...key, annotations },
+    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Mi" } } },
+  });
+  const patch = (node: string, change: object) =>
+    clientOf(node).patch(PERSISTENT_VOLUME_CLAIMS, key, change, { type: "merge" });
+  await patch("a", { spec: { volumeName: "one" } });
+  for (const node of ["a", "b"])
+    await expect(
+      patch(node, { metadata: { annotations: { [SELECTED_NODE]: "b" } } }),
+    ).rejects.toThrow(`cannot update the annotation ${SELECTED_NODE} of a bound claim`);
 });
 
 it("a node can create only mirror pods, and they must not reference other objects", async () => {

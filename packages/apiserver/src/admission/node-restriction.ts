@@ -13,7 +13,7 @@ import type {
 } from "@sagong/api/gen/certificates-v1";
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { ResourceSlice } from "@sagong/api/gen/resource-v1";
-import { MIRROR_ANNOTATION } from "@sagong/api/types";
+import { MIRROR_ANNOTATION, SELECTED_NODE } from "@sagong/api/types";
 import { podReferences } from "../authorization/node/pod-references.ts";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.ts";
 import { admissionForbidden } from "./admission-forbidden.ts";
@@ -189,6 +189,11 @@ function claimError(
   { operation, object, before, context: { subresource } }: AdmissionRequest,
 ): Refusal {
   if (operation !== "update") return "may only update PVC status";
+  // The annotation lets a node read the Secret of the claim's backups, also without a pod.
+  const { metadata, spec } = (before ?? object) as PersistentVolumeClaim;
+  const selected = metadata.annotations?.[SELECTED_NODE];
+  if (spec?.volumeName && object.metadata.annotations?.[SELECTED_NODE] !== selected)
+    return `node ${JSON.stringify(node)} cannot update the annotation ${SELECTED_NODE} of a bound claim`;
   const isStatus = subresource === "status";
   if (
     equalTrees(
