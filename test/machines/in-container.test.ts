@@ -105,7 +105,7 @@ describe.skipIf(!canRun)("--in podman", { timeout: LIMIT_MS }, () => {
     expect(await type(`${SAGONG} dev --timeout 90s --test '${test}'`)).toBe(
       "from the project\nfrom the image\nhello",
     );
-    expect(readdirSync(join(project, ".sagong/volumes"))).toEqual([]);
+    expect(readdirSync(join(project, ".sagong/volumes"))).toEqual([".made-by-sagong"]);
     expect(await type("podman ps --all --quiet")).toBe("");
   });
 });
