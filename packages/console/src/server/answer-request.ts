@@ -15,7 +15,7 @@ import { type CallError, STATUS_HEADER } from "../protocol/calls.ts";
 import { STREAM_PROTOCOL, TOKEN_PROTOCOL_PREFIX } from "../protocol/stream.ts";
 import { findCall } from "./calls.ts";
 import type { ClusterAccess } from "./cluster-access.ts";
-import { pageFile } from "./page-files.ts";
+import { type PageFile, pageFile } from "./page-files.ts";
 import { refusalOf } from "./refuse-request.ts";
 import { SECURITY_HEADERS } from "./security-headers.ts";
 import type { SignIn } from "./sign-in.ts";
@@ -51,7 +51,12 @@ export async function answerRequest(
   if (refusal !== undefined) return sendJson(response, errorResponse(403, refusal));
   const path = request.url.split("?", 1)[0] ?? "";
   if (path === CONSOLE_PATHS.stream) return answerStream(request, response, context);
-  const file = request.method === "GET" ? pageFile(path) : undefined;
+  let file: PageFile | undefined;
+  try {
+    if (request.method === "GET") file = pageFile(path);
+  } catch (error) {
+    return sendJson(response, answerOfError(error)); // A fresh clone has not built the page yet.
+  }
   if (file) {
     response.setHeader("content-type", file.type);
     response.setHeader("vary", "accept-encoding");

@@ -5,6 +5,7 @@ import { VirtualClock } from "@sagong/base";
 import type { ObjectSession } from "@sagong/client/objects";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type ConsoleServer, startConsole } from "./start-console.ts";
+import "../../../../scripts/build/page.mjs"; // Builds the page, which the console serves.
 
 let server: ConsoleServer;
 let base: URL;
