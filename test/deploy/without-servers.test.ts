@@ -103,7 +103,7 @@ services:
 `;
     const folder = await computer.write("image", new Map([["compose.yaml", compose]]));
     const script = `sagong deploy --yes
-sagong deploy exec app sh -c 'echo first >/state/last; echo second >/listed/file'
+sagong deploy exec app sh -c 'mkdir -p /state; echo first >/state/last; echo second >/listed/file'
 sed -i /x-ephemeral/d compose.yaml
 sagong deploy --yes
 sagong delete pod -n shop app-0
