@@ -390,8 +390,11 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("pods with their ow
 
   it("obey network policies on one machine, even if bridge netfilter was off", async () => {
     const [v4, v6] = await addressesOf("web-a");
+    const { stdout } = await fromPod("web-a")(["ip", "-6", "address", "show", "dev", "eth0"]);
+    const linkLocal = /fe80:[^/]+/.exec(stdout)?.[0];
+    expect(linkLocal).toBeDefined();
     await applyPolicy("nobody-in", { podSelector: { matchLabels: { app: "client" } } });
-    for (const place of [`${v4}:8080`, `[${v6}]:8080`])
+    for (const place of [`${v4}:8080`, `[${v6}]:8080`, `[${linkLocal}%25eth0]:8080`])
       await waitUntilClosed(place, fromPod("other-a"));
     await kubectlOrThrow("delete", "networkpolicy", "nobody-in");
     await readClientAddress(`${v4}:8080`, fromPod("other-a"));

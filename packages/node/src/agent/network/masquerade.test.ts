@@ -13,6 +13,11 @@ table inet t {
     ip saddr { 10.244.0.0/24 } ip daddr != { 10.244.0.0/24, 10.244.1.0/24, 10.0.0.2, 224.0.0.0/4 } masquerade
     ip6 saddr { fd00:244::/64 } ip6 daddr != { fd00:244::/64, ff00::/8 } masquerade
   }
+  chain forward {
+    type filter hook forward priority 0
+    icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept
+    iifname "sg-*" ip6 daddr fe80::/10 drop
+  }
 }
 `);
     const v4 = masqueradeRules({ table: "t", own: ["10.244.0.0/24"], inside });

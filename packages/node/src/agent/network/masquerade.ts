@@ -1,7 +1,8 @@
 /**
  * Builds nftables rules that give packets the node's source address when they leave the cluster.
- * Pure.
+ * The table also closes the link-local addresses of pods, which no network policy names. Pure.
  */
+import { BRIDGE_PREFIX } from "../runtime/network/cni-network.ts";
 
 const MULTICAST = { ip: "224.0.0.0/4", ip6: "ff00::/8" } as const;
 
@@ -30,6 +31,11 @@ export function masqueradeRules({ table, own, inside }: MasqueradeOptions): stri
     "  chain postrouting {",
     "    type nat hook postrouting priority 100",
     ...rules,
+    "  }",
+    "  chain forward {",
+    "    type filter hook forward priority 0",
+    "    icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept",
+    `    iifname "${BRIDGE_PREFIX}*" ip6 daddr fe80::/10 drop`,
     "  }",
     "}",
     "",
