@@ -33,7 +33,6 @@ const HELP = `npm run conformance -- --binary FILE [flags]
                    Slow, Serial, Disruptive or Flaky
   --focus REGEXP   run only tests whose names match
   --limit SECONDS  time limit of each test (default: 900)
-  --ginkgo FILE    has no effect; accepted for older scripts
   --kubectl FILE   kubectl for the tests (default: kubectl beside the binary, or .tools/kubectl)
   --programs DIR   folder with programs to build the test images from (default: the folder of the
                    binary); if it has none, the images are pulled from their registries
@@ -51,7 +50,6 @@ const { flags } = readCommandLine(HELP, {
   limit: { type: "whole", default: 900 },
   images: { type: "string" },
   focus: { type: "string" },
-  ginkgo: { type: "string" },
   kubectl: { type: "string" },
   programs: { type: "string" },
   workers: { type: "whole", default: 3 * availableParallelism() },
