@@ -4,7 +4,6 @@
  * (`prepare`) when it packs the clone or installs from its URL.
  */
 import { readFileSync, writeFileSync } from "node:fs";
-import { writeDeclarations } from "./bundle/write-declarations.mjs";
 import { writeCommonJsEntries } from "./bundle/host-entries.mjs";
 import { findLibraries, formatLicences } from "./bundle/libraries.mjs";
 import { formatSbom, packageSbom } from "./bundle/sbom.mjs";
@@ -14,6 +13,7 @@ import { install, root } from "../lib/prepare.mjs";
 if (!isInstallInClone()) {
   install(); // `npm pack` in a fresh clone has no dependencies yet, and the bundler is one of them.
   const { bundlePrograms } = await import("./bundle/bundle-programs.mjs");
+  const { writeDeclarations } = await import("./bundle/write-declarations.mjs");
   const { buildPage } = await import("./build-page.mjs");
   const manifest = JSON.parse(readFileSync(`${root}package.json`, "utf8"));
   const { dependencies, peerDependencies, exports } = manifest;
