@@ -44,7 +44,7 @@ describe("connectStore()", () => {
   it("rejects invalid or missing certificates", () => {
     const refusal = (ca: string) => () => connectStore({ tls: { ca } });
     expect(refusal("/none/ca.crt")).toThrow('Cannot read tls.ca from "/none/ca.crt": ENOENT');
-    const here = fileURLToPath(new URL("entry.ts", import.meta.url));
+    const here = fileURLToPath(import.meta.url);
     expect(refusal(here)).toThrow(`Cannot use tls.ca: "${here}" holds no PEM text`);
   });
 
