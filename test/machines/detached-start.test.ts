@@ -117,6 +117,10 @@ it("a backup restores a lost folder as a new cluster, whose pods can resolve ser
   await sagong(...START);
   await sagong("create", "configmap", "kept");
   expect(await sagong("backup", "save", "backup.db")).toMatchObject({ code: 0 });
+  expect(await sagong("backup", "save", "backup.db")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("backup.db: it exists"),
+  });
   const addressOf = async (service: string) =>
     (await sagong("get", "service", service, "-n=kube-system", "-o=jsonpath={.spec.clusterIP}"))
       .stdout;

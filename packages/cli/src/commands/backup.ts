@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { humanBytes } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import type { Io } from "@sagong/base/terminal";
-import { readMachineRecord, saveBackup } from "@sagong/orchestrator/parts";
+import { ClusterError, readMachineRecord, saveBackup } from "@sagong/orchestrator/parts";
 import { Argument } from "commander";
 import { createProgram, parseArguments, runAndReportFailure } from "../command-line.ts";
 
@@ -56,6 +56,8 @@ export async function backupCommand(args: readonly string[], io: Io): Promise<nu
   const dataDir = resolve(program.opts<{ readonly dataDir: string }>().dataDir);
   const path = resolve(program.args[1] ?? ""); // The argument is required by its declaration.
   return runAndReportFailure(`sagong backup ${program.args[0]}`, io, async () => {
+    if (existsSync(path))
+      throw new ClusterError(`Cannot save to ${path}: it exists. Choose a new name, or remove it`);
     const { signal } = io;
     const sizeBytes = await saveBackup({ dataDir, path }, { clock: realClock(), signal });
     io.out(`Saved ${path} (${humanBytes(sizeBytes)})\n`);
