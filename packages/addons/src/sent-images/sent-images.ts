@@ -70,7 +70,7 @@ export class SentImages {
     await this.#endUploads(image);
     const missing: MissingBlob[] = [];
     for (const { digest, size } of blobs) {
-      if (await store.blobs.touch(digest)) continue;
+      if (await store.blobs.claim(digest)) continue;
       const left = await store.blobs.resumableBytes(digest);
       missing.push({ digest, size, offset: left > size ? 0 : left });
     }

@@ -6,6 +6,7 @@ import {
   mkdtempSync,
   readFileSync,
   rmSync,
+  utimesSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -23,7 +24,7 @@ import { realClock } from "@sagong/base/real";
 import { typeCommand } from "@sagong/base/testing";
 import { importFiles } from "@sagong/compose";
 import { ImageStore } from "@sagong/node/images";
-import { beforeEach, expect, it, onTestFinished } from "vitest";
+import { beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { imageCommand } from "./image-command.ts";
 
 let dir = "";
@@ -76,7 +77,12 @@ beforeEach(async () => {
 /** Runs one round of builds. Resolves with the arguments of each build. */
 async function build(
   compose: string,
-  { isForced = false, env = {}, folder = "shop" } = {},
+  {
+    isForced = false,
+    env = {},
+    folder = "shop",
+    beforeEnd = async (): Promise<unknown> => undefined,
+  } = {},
 ): Promise<string[]> {
   write("calls", "");
   write(`${folder}/compose.yaml`, compose);
@@ -104,6 +110,7 @@ async function build(
         ([first]) => (inputs = first?.inputs),
         (error) => (failure = error),
       );
+      await beforeEnd();
       await builds.close();
       return 0;
     },
@@ -341,4 +348,24 @@ it.each([
   expect(received).toContain("a.txt");
   expect(received).not.toMatch(/ca\.key|kubeconfig/);
   expect(await build(compose)).toEqual([]);
+});
+
+it("builds again if another command removes the image while the inputs are read", async () => {
+  await build(WEB);
+  const store = await ImageStore.open(join(dir, "store"), realClock());
+  const known = await store.list();
+  await store.collectGarbage({ bytesMax: 0 });
+  const list = vi.spyOn(ImageStore.prototype, "list").mockResolvedValueOnce(known);
+  onTestFinished(() => list.mockRestore());
+  expect(await build(WEB)).toHaveLength(1);
+});
+
+it("keeps an image until the round ends, even if another command removes it", async () => {
+  await build(WEB);
+  const store = await ImageStore.open(join(dir, "store"), realClock());
+  const digests = async () => (await store.blobs.list()).map(({ digest }) => digest);
+  const before = await digests();
+  for (const digest of before) utimesSync(store.blobs.path(digest), 1, 1);
+  await build(WEB, { beforeEnd: () => store.collectGarbage({ bytesMax: 0 }) });
+  expect(await digests()).toEqual(before);
 });

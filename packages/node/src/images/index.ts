@@ -40,7 +40,7 @@ export {
 export { startRegistry } from "./registry/start-registry.ts";
 export { defaultStoreFolder, nodeStoreFolder } from "./store/default-folder.ts";
 export { withFolderLock } from "./store/folder-lock.ts";
-export { ImageStore, type OpenedImage } from "./store/image-store.ts";
+export { type ContentHold, ImageStore, type OpenedImage } from "./store/image-store.ts";
 export type { NamedImage } from "./store/name-index.ts";
 export { encodeFileName } from "./tar/file-name.ts";
 export { readTar, TAR_BLOCK, type TarEntry, type TarItem } from "./tar/read-tar.ts";

@@ -15,11 +15,10 @@ export async function withBuiltImages<T>(
   if (own.length === 0) return work(new Map());
   const builds = new ServiceBuilds(workloads, { io, clock, say: progress.say, dataDir });
   const store = await ImageStore.open(defaultStoreFolder(io.env), clock);
-  const hold = await store.createHold();
+  const hold = await store.createHold(); // This hold also keeps what the builds claim.
   try {
     const entries = own.map(async (one) => {
       const image = await builds.resultOf(one);
-      await hold.claim([...(await store.contentOf(image.target))]);
       const names = [one.container.image ?? "", ...(one.build?.tags ?? [])];
       return names.map((name) => [fullName(name), image] as const);
     });

@@ -2,7 +2,12 @@
 import { availableParallelism } from "node:os";
 import { runForOutput } from "@sagong/client/session";
 import type { Workload } from "@sagong/compose";
-import { defaultStoreFolder, ImageStore, type NamedImage } from "@sagong/node/images";
+import {
+  type ContentHold,
+  defaultStoreFolder,
+  ImageStore,
+  type NamedImage,
+} from "@sagong/node/images";
 import { BaseNamesLock } from "./base-names-lock.ts";
 import { readDockerfile } from "./build-files.ts";
 import type { BuilderImage } from "./build-inputs.ts";
@@ -22,7 +27,7 @@ export interface ServiceBuildsOptions extends BuildContext {
 /** Number of builds at a time. Steps often wait for downloads, so small machines run several, too. */
 const BUILDS_MAX = Math.min(Math.max(availableParallelism(), 4), 8);
 
-/** One round of builds: each image is examined and built at most once. */
+/** One round of builds: each image is examined and built at most once, and stays until `close()`. */
 export class ServiceBuilds {
   /** Files that change after this time may be missing from the images. */
   readonly startedMs: number;
@@ -36,6 +41,7 @@ export class ServiceBuilds {
   readonly #ending = new AbortController();
   readonly #waiting: (() => void)[] = [];
   #running = 0;
+  #hold: Promise<ContentHold> | undefined;
   #builderImages: Promise<readonly BuilderImage[]> | undefined;
 
   constructor(workloads: readonly Workload[], options: ServiceBuildsOptions) {
@@ -77,6 +83,11 @@ export class ServiceBuilds {
     this.#ending.abort(new Error("closed"));
     await Promise.allSettled(this.#started.values());
     await this.#lock.close();
+    // The builds have reported a failure to create the hold.
+    await this.#hold?.then(
+      (hold) => hold.release(),
+      () => {},
+    );
   }
 
   /** `users` are the builds that wait for this one. */
@@ -111,10 +122,12 @@ export class ServiceBuilds {
     if (this.#running < BUILDS_MAX) this.#running++;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
     try {
+      const store = await ImageStore.open(this.#storeFolder, clock);
       io.signal.throwIfAborted();
       return await updateImage(planned, {
         ...this.#options,
-        store: await ImageStore.open(this.#storeFolder, clock),
+        store,
+        hold: await (this.#hold ??= store.createHold()),
         isForced,
         needed,
         isBase: this.#bases.includes(planned),

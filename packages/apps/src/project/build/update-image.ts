@@ -1,6 +1,6 @@
 /** Builds the image of a planned build, unless the store has one with the same inputs. */
 import { errorText } from "@sagong/base";
-import type { ImageStore, NamedImage } from "@sagong/node/images";
+import type { ContentHold, ImageStore, NamedImage } from "@sagong/node/images";
 import { ignoredPatterns } from "./build-files.ts";
 import {
   type BuilderImage,
@@ -22,6 +22,8 @@ import { fullName } from "./run-builder.ts";
 
 export interface UpdateContext extends BuildContext {
   readonly store: ImageStore;
+  /** Keeps the image, whose names another command may move or remove. */
+  readonly hold: ContentHold;
   /** Whether the image is built even without a change. */
   readonly isForced: boolean;
   /** Whether other builds need the image in the builder's store. */
@@ -63,7 +65,11 @@ export async function updateImage(
       own.every((image) => recordOf(image)?.ids === before.record.ids);
     const isNamed = own.length === new Set(names).size;
     const found = own[0] ?? same[0];
-    if (found && (!context.isBase || (isNamed && isInBuilder))) {
+    if (
+      found &&
+      (!context.isBase || (isNamed && isInBuilder)) &&
+      (await claimImage(found, context))
+    ) {
       if (!isNamed || recordOf(found)?.stats !== before.record.stats)
         await store.name([...new Set(names)], withRecord(found.target, before.record));
       return { target: found.target, inputs: before.portable };
@@ -74,6 +80,15 @@ export async function updateImage(
     before && (await tryToRead(planned, context, () => confirmInputs(planned, before, context)));
   if (after) await store.name([...new Set(names)], withRecord(target, after.record));
   return { target, inputs: isForced ? undefined : after?.portable };
+}
+
+/** False if another command has removed the image since the names were read. */
+async function claimImage(
+  { target }: NamedImage,
+  { store, hold }: UpdateContext,
+): Promise<boolean> {
+  const content = await store.contentOf(target);
+  return (await hold.claim([...content])).has(target.digest);
 }
 
 async function snapshotInputs(

@@ -110,7 +110,7 @@ async function storeFile(
   const [, algorithm, hex] = /^blobs\/([^/]+)\/([^/]+)$/.exec(path) ?? [];
   const digest = `${algorithm}:${hex}`;
   const expected = isDigest(digest) ? { digest, size: entry.size } : undefined;
-  if (expected && (await store.blobs.touch(digest))) return digest;
+  if (expected && (await store.blobs.claim(digest))) return digest;
   return (await store.blobs.putStream(content, expected)).digest;
 }
 

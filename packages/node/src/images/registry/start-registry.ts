@@ -223,7 +223,7 @@ class Registry {
         const mounted = query.get("mount") ?? "";
         // Blobs are shared by all repositories, so a blob of another repository needs no second
         // push.
-        if (isDigest(mounted) && (await this.#store.blobs.touch(mounted)))
+        if (isDigest(mounted) && (await this.#store.blobs.claim(mounted)))
           return sendBlobCreated(mounted);
         const begun = await this.#uploads.begin(repository);
         if (digest === "") return sendUploadStatus(202, begun, 0);

@@ -3,7 +3,7 @@
  * complete. Unfinished files are in `incoming/`, and their names contain the id of their owner.
  */
 import { randomUUID } from "node:crypto";
-import { createReadStream, readFileSync, statSync, type ReadStream } from "node:fs";
+import { createReadStream, existsSync, readFileSync, statSync, type ReadStream } from "node:fs";
 import { mkdir, readdir, rename, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, hasCode } from "@sagong/base";
@@ -13,6 +13,7 @@ import { type Digest, digestOf } from "../format/digest.ts";
 import { type Descriptor, MANIFEST_BYTES_MAX } from "../format/manifest.ts";
 import { ImageError } from "../image-error.ts";
 import { FileOwners } from "./file-owners.ts";
+import { withFolderLock } from "./folder-lock.ts";
 import { type ExpectedBlob, IncomingBlob } from "./incoming-blob.ts";
 
 export interface StoredBlob {
@@ -58,6 +59,14 @@ export class BlobFolder {
     const now = new Date(this.#clock.wallMs());
     return (await ifExists(utimes(this.path(digest), now, now).then(() => true))) ?? false;
   }
+
+  /**
+   * Like `touch()`, for a writer that relies on the blob. It waits for a running collection, which
+   * may already have chosen the blob by its old time.
+   */
+  readonly claim = async (digest: Digest): Promise<boolean> =>
+    existsSync(this.path(digest)) &&
+    withFolderLock(join(this.#dir, "holds"), this.#clock, () => this.touch(digest));
 
   /**
    * Reads a manifest or configuration. The digest is checked at each read. The calls are
@@ -120,7 +129,12 @@ export class BlobFolder {
     const own = join(this.#dir, "incoming", `${name}.${owner.id}`);
     try {
       await this.#resumeAbandoned(name, own);
-      return await IncomingBlob.open(own, { clock: this.#clock, owner, like: digest });
+      return await IncomingBlob.open(own, {
+        clock: this.#clock,
+        owner,
+        like: digest,
+        claim: this.claim,
+      });
     } catch (error) {
       owner.close();
       throw error;

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
-import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { OCI_MANIFEST } from "../format/manifest.ts";
 import { withFolderLock } from "./folder-lock.ts";
 import { ImageStore } from "./image-store.ts";
@@ -86,6 +86,29 @@ describe("ImageStore", () => {
     await hold.release();
     await store.collectGarbage();
     expect(await store.blobs.find(layer)).toBeUndefined();
+  });
+
+  it("collectGarbage() keeps old content that another process stores again meanwhile", async () => {
+    const layer = await addImage("base", 4);
+    await store.removeNames(["base"]);
+    const other = await ImageStore.open(dir, clock);
+    const hold = await other.createHold();
+    onTestFinished(() => hold.release());
+    const remove = store.blobs.remove.bind(store.blobs);
+    let stored: Promise<string> | undefined;
+    vi.spyOn(store.blobs, "remove").mockImplementation(async (digest) => {
+      stored ??= other.blobs.put(Buffer.from("base"));
+      // The writer ends, or waits for the lock.
+      const listLockers = () =>
+        readdirSync(join(dir, "holds")).filter((one) => one.startsWith("lock."));
+      let hasEnded = false;
+      void stored.then(() => (hasEnded = true));
+      await vi.waitUntil(() => hasEnded || listLockers().length > 1, { timeout: 20_000 });
+      await remove(digest);
+    });
+    await store.collectGarbage();
+    expect(await stored).toBe(layer);
+    expect(await store.blobs.find(layer)).toBeDefined();
   });
 
   it("detects a corrupt image, and can remove it", async () => {

@@ -20,6 +20,8 @@ interface IncomingOptions {
   readonly clock: Clock;
   /** Keeps other attempts from resuming the file. It is closed with the file. */
   readonly owner: FileOwner;
+  /** Keeps a running collection from removing the new file in place of an old one. */
+  readonly claim?: (digest: Digest) => Promise<unknown>;
   /** Selects the hash algorithm. Default: SHA-256. */
   readonly like?: Digest | undefined;
 }
@@ -30,15 +32,21 @@ export class IncomingBlob {
   readonly #clock: Clock;
   readonly #owner: FileOwner;
   readonly #like: Digest | undefined;
+  readonly #claim: IncomingOptions["claim"];
   #hash: Hash;
   #size = 0;
 
-  private constructor(path: string, file: FileHandle, { clock, owner, like }: IncomingOptions) {
+  private constructor(
+    path: string,
+    file: FileHandle,
+    { clock, owner, like, claim }: IncomingOptions,
+  ) {
     this.#path = path;
     this.#file = file;
     this.#clock = clock;
     this.#owner = owner;
     this.#like = like;
+    this.#claim = claim;
     this.#hash = hashFor(like);
   }
 
@@ -87,6 +95,7 @@ export class IncomingBlob {
         `Expected ${size} bytes with digest ${wanted}, found ${this.#size} with ${found}`,
       );
     }
+    await this.#claim?.(found);
     // Update the file time to protect the blob, because unnamed content is removed by age.
     const now = new Date(this.#clock.wallMs());
     await this.#file.utimes(now, now);
