@@ -55,7 +55,14 @@ describe.skipIf(!hasSites())("projects on the same servers", () => {
     for (const name of ["shop", "blog"] as const) {
       mkdirSync(`${site.project}/${name}`);
       writeFileSync(`${site.project}/${name}/compose.yaml`, JSON.stringify(PROJECTS[name]));
-      const { code, stdout, stderr } = await sagong(name, "deploy", "--yes", "root@a", "root@b");
+      const { code, stdout, stderr } = await sagong(
+        name,
+        "deploy",
+        "--yes",
+        "--no-restore",
+        "root@a",
+        "root@b",
+      );
       if (code !== 0) throw new Error(`${name}: ${stdout}${stderr}`);
     }
   }, 900_000); // The first use builds the servers' root.

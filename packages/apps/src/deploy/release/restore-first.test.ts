@@ -1,6 +1,9 @@
+import { Readable } from "node:stream";
 import { BACKUP } from "@sagong/addons/annotations";
 import { forbidden, type Resource } from "@sagong/api";
 import { RESTORED_AT } from "@sagong/api/extensions";
+import { LOCAL_PROVISIONER } from "@sagong/api/types";
+import { realClock } from "@sagong/base/real";
 import type { Session } from "@sagong/client/session";
 import { expect, it } from "vitest";
 import { listPlannedClaims, planFirstRestores } from "./restore-first.ts";
@@ -50,4 +53,26 @@ it("planFirstRestores() lets no member of a team start a volume empty in a resto
     /^uploads may have backups .* administrator .* --no-restore/,
   );
   expect(await plan(["data-db-0", "data-db-1", "uploads"])).toEqual([]);
+});
+
+it("planFirstRestores() refuses a first release whose backup folder cannot be read", async () => {
+  const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
+  const items: Readonly<Record<string, readonly object[]>> = {
+    storageclasses: [{ metadata: { name: "local", annotations }, provisioner: LOCAL_PROVISIONER }],
+    nodes: [
+      { metadata: { name: "a" }, status: { conditions: [{ type: "Ready", status: "True" }] } },
+    ],
+  };
+  const calls = {
+    get: async () => ({ metadata: { creationTimestamp: "2027-01-01T00:00:00Z" } }),
+    list: async ({ resource }: Resource) => ({ items: items[resource] ?? [] }),
+    stream: async () => Readable.from([]),
+    json: async () => ({ error: "the folder /r is not allowed" }),
+    warn: () => {},
+  };
+  const { signal } = new AbortController();
+  const session = { calls, namespace: "shop", clock: realClock(), signal } as unknown as Session;
+  await expect(planFirstRestores(session, objects, true)).rejects.toThrow(
+    /may have backups.*the folder \/r is not allowed.*--no-restore/,
+  );
 });

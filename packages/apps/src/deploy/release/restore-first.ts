@@ -55,7 +55,7 @@ export interface FirstRestore extends PlannedClaim {
 
 const BIND_MS = 60_000;
 
-/** Changes nothing. Rejects with `CommandError` if a repository elsewhere cannot be read. */
+/** Changes nothing. Rejects with `CommandError` if a repository cannot be read. */
 export async function planFirstRestores(
   session: Session,
   objects: readonly KubeObject[],
@@ -94,12 +94,9 @@ export async function planFirstRestores(
       if (snapshot && snapshot.atMs < Date.parse(start)) restores.push({ ...one, snapshot, node });
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
-      // A folder can be created and allowed only after the servers are installed.
-      if (!isFirst || !entries["repository"]?.startsWith("/"))
-        throw new CommandError(
-          `${claim} may have backups, but they cannot be read: ${error.message}. Remove the cause, or add --no-restore to start with empty volumes`,
-        );
-      calls.warn(`${claim} starts empty, and may have backups: ${error.message}`);
+      throw new CommandError(
+        `${claim} may have backups, but they cannot be read: ${error.message}. Remove the cause, or add --no-restore to start with empty volumes`,
+      );
     }
   }
   refuseOpenPorts(
