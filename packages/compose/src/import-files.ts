@@ -38,8 +38,8 @@ export interface ImportOptions {
   readonly live?: LiveSettings;
   /** Set if the project runs on servers, where a release must not interrupt it. */
   readonly production?: ProductionSettings | undefined;
-  /** Returns the `VOLUME` paths of an image. Only an import asks, for each service that keeps them. */
-  readonly imageVolumes?: ((image: string) => readonly string[]) | undefined;
+  /** Returns the `VOLUME` paths of an image, or why they are unknown. Only an import asks. */
+  readonly imageVolumes?: ((image: string) => readonly string[] | Error) | undefined;
 }
 
 export interface ImportedProject {

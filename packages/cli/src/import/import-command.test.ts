@@ -9,6 +9,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { VirtualClock } from "@sagong/base";
 import { IS_WINDOWS } from "@sagong/base/real";
 import { fileURLToPath } from "node:url";
 import type { Command } from "@sagong/base/terminal";
@@ -78,7 +79,31 @@ describe("sagong import", () => {
     const services = "{a: {image: db}, b: {image: private}, c: {image: db, x-ephemeral: true}}";
     const { out, err } = await createProject({ "compose.yaml": `services: ${services}` }).type("");
     expect(new Set(out.match(/\w--var-lib-db/g))).toEqual(new Set(["a--var-lib-db"]));
-    expect(err).toMatch(/VOLUME paths of private get no claims.*: access denied/);
+    for (const text of [out, err]) expect(text).toMatch(/services\.b\.image: .*access denied/);
+  });
+
+  it("fails with --strict if it cannot read an image, unless the service needs no such files", async () => {
+    const { type } = createProject({
+      "kept.yaml": "services: {a: {image: private}}",
+      "ephemeral.yaml": "services: {a: {image: private, x-ephemeral: true}}",
+    });
+    expect(await type("kept.yaml", "--strict")).toMatchObject({ code: 1, out: "" });
+    expect(await type("ephemeral.yaml", "--strict")).toMatchObject({ code: 0 });
+  });
+
+  it("waits only seconds for images that never arrive", async () => {
+    const { dir } = createProject({ "compose.yaml": "services: {a: {image: a}, b: {image: b}}" });
+    const clock = new VirtualClock();
+    const importSilent: Command = (args, io) =>
+      importCommand(
+        args,
+        io,
+        () => new Promise(() => setImmediate(() => clock.advance(10_000))),
+        clock,
+      );
+    const { code, err } = await typeCommand(importSilent, [dir], new AbortController().signal);
+    expect(code).toBe(0);
+    expect(err.match(/no answer within 10 s/g)).toHaveLength(2);
   });
 
   it("reports why it cannot read a file", async () => {

@@ -12,9 +12,10 @@ import {
   remarkLine,
   STDIN,
 } from "@sagong/apps/project";
-import { errorText, escapeLine } from "@sagong/base";
-import { readStream, replaceFile } from "@sagong/base/real";
-import { EXIT_FAILURE, EXIT_OK, type Io, printError } from "@sagong/base/terminal";
+import { type Clock, errorText, escapeLine } from "@sagong/base";
+import { readStream, realClock, replaceFile } from "@sagong/base/real";
+import { aborted, EXIT_FAILURE, EXIT_OK, type Io, printError } from "@sagong/base/terminal";
+import { startDeadline } from "@sagong/client/objects";
 import { ImportError, importFiles, type ManifestFile, type Workload } from "@sagong/compose";
 import { commandContext } from "@sagong/orchestrator/parts";
 import { createProgram, parseArguments } from "../command-line.ts";
@@ -33,6 +34,7 @@ export async function importCommand(
   args: readonly string[],
   io: Io,
   findVolumes: typeof findImageVolumes = findImageVolumes,
+  clock: Clock = realClock(),
 ): Promise<number> {
   const program = createProgram("sagong import", io)
     .description(
@@ -72,7 +74,7 @@ export async function importCommand(
   try {
     const paths = program.args;
     const stdin = paths.includes(STDIN) ? await readAll(io) : undefined;
-    const convert = (imageVolumes: (image: string) => readonly string[]) =>
+    const convert = (imageVolumes: (image: string) => readonly string[] | Error) =>
       importFiles({
         imageVolumes,
         paths,
@@ -86,7 +88,7 @@ export async function importCommand(
     const { workloads } = convert((image) => (images.add(image), []));
     const built = flags.build ? await buildAll(workloads, io) : EXIT_OK;
     if (built !== EXIT_OK) return built;
-    const volumes = await readImages(images, workloads, { io, findVolumes });
+    const volumes = await readImages(images, workloads, { io, clock, findVolumes });
     const { files, remarks } = convert((image) => volumes.get(image) ?? []);
     const hasBuilds = remarks.some(({ isBuild }) => isBuild);
     const open = remarks.filter(({ isBuild }) => !flags.build || !isBuild);
@@ -110,27 +112,33 @@ export async function importCommand(
   }
 }
 
-/** Returns the `VOLUME` paths by image. An image may not exist yet, so a failure is only a warning. */
+/** Total time for all images. A registry that does not answer is given up earlier. */
+const IMAGES_MS = 10_000;
+
+/** Returns the `VOLUME` paths by image, or why they are unknown. An import also works offline. */
 async function readImages(
   images: ReadonlySet<string>,
   workloads: readonly Workload[],
-  { io, findVolumes }: { readonly io: Io; readonly findVolumes: typeof findImageVolumes },
-): Promise<ReadonlyMap<string, readonly string[]>> {
-  const read = async (name: string): Promise<readonly string[]> => {
-    if (isHostImage(name)) return [];
+  {
+    io,
+    clock,
+    findVolumes,
+  }: { readonly io: Io; readonly clock: Clock; readonly findVolumes: typeof findImageVolumes },
+): Promise<ReadonlyMap<string, readonly string[] | Error>> {
+  const { signal, cancel } = startDeadline(clock, { ms: IMAGES_MS, signal: io.signal });
+  // A credential helper does not end with the signal.
+  const late = aborted(signal).then(() => new Error(`no answer within ${IMAGES_MS / 1_000} s`));
+  const read = async (name: string) => {
     const isBuilt = workloads.some(({ build, container }) => build && container.image === name);
-    try {
-      return await findVolumes(name, isBuilt, commandContext(io));
-    } catch (error) {
-      io.signal.throwIfAborted();
-      const warning = `the VOLUME paths of ${name} get no claims, because the image cannot be read: ${errorText(error)}`;
-      io.err(`Warning: ${escapeLine(warning)}\n`);
-      return [];
-    }
+    const found = findVolumes(name, isBuilt, commandContext({ ...io, signal })).catch(
+      (error: unknown) => new Error(escapeLine(errorText(error))),
+    );
+    return [name, await Promise.race([late, found])] as const;
   };
-  return new Map(
-    await Promise.all([...images].map(async (name) => [name, await read(name)] as const)),
-  );
+  const all = await Promise.all([...images].filter((name) => !isHostImage(name)).map(read));
+  cancel();
+  io.signal.throwIfAborted();
+  return new Map(all);
 }
 
 const MAX_STDIN_BYTES = 8 * 1024 * 1024;

@@ -47,7 +47,7 @@ export interface ComposeContext {
   readonly remarks: Remarks;
   readonly live?: LiveSettings | undefined;
   readonly production?: ProductionSettings | undefined;
-  readonly imageVolumes?: ((image: string) => readonly string[]) | undefined;
+  readonly imageVolumes?: ((image: string) => readonly string[] | Error) | undefined;
   readonly configMaps: ObjectNames;
   readonly secrets: ObjectNames;
   readonly claims: ObjectNames;

@@ -17,8 +17,14 @@ export function withKeptVolumes(
   const { name, mounts, container, runs, replicas = 1 } = workload;
   const isImported = !production && !live && !service.flag("x-ephemeral");
   const targets = entriesOf(service, "volumes").flatMap((one) => one.text("target") ?? []);
+  const declared = (isImported && imageVolumes?.(container.image ?? "")) || [];
+  if (declared instanceof Error)
+    service.remarks.addWarning(
+      service.at("image"),
+      `its VOLUME paths get no claims, because ${container.image} cannot be read: ${declared.message}. Pull or build it, and import again. To keep only named volumes, add x-ephemeral: true to the service`,
+    );
   const paths = isImported
-    ? anonymousPaths(mounts, targets, imageVolumes?.(container.image ?? "") ?? [])
+    ? anonymousPaths(mounts, targets, declared instanceof Error ? [] : declared)
     : (production?.keptPaths?.get(name) ?? []);
   if (isImported && runs === "on-every-node" && paths.length > 0)
     throw new ImportError(

@@ -1,4 +1,5 @@
 /** Finds the `VOLUME` paths of an image by its name: on this machine, or else in its registry. */
+import { existsSync } from "node:fs";
 import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
 import type { CommandContext } from "@sagong/orchestrator/parts";
 import { fullName } from "../../project/build/run-builder.ts";
@@ -11,9 +12,11 @@ export async function findImageVolumes(
   isBuilt: boolean,
   context: CommandContext,
 ): Promise<readonly string[]> {
-  const store = await ImageStore.open(defaultStoreFolder(context.io.env), context.clock);
-  const local = (await store.list()).find((image) => image.name === fullName(name));
-  if (local) return readVolumes(name, local.target.digest, (one) => store.blobs.read(one));
+  const folder = defaultStoreFolder(context.io.env);
+  // Opening would create the store, which a user without a home cannot do.
+  const store = existsSync(folder) ? await ImageStore.open(folder, context.clock) : undefined;
+  const local = await store?.find(fullName(name));
+  if (store && local) return readVolumes(name, local.target.digest, (one) => store.blobs.read(one));
   if (isBuilt) throw new Error("it is not built yet");
   const { digest } = await askRegistry(name, undefined, context);
   return askRegistryForVolumes(name, digest, context);
