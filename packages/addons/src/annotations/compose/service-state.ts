@@ -6,6 +6,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, isReady } from "@sagong/api/types";
 import { healthOf } from "./health-check-annotation.ts";
 import { restartPolicyOf } from "./restart-policy-annotation.ts";
+import { isStopRequested } from "./run-request-annotation.ts";
 import { pendingWorkloadsOf, type AwaitedWorkload } from "./wait-for-annotation.ts";
 
 /**
@@ -68,8 +69,9 @@ export function serviceStateText(state: ServiceState): string {
   }
 }
 
-/** Whether the pod's program has exited with code 0 and will not be restarted. */
+/** Whether the pod's program has exited with code 0 by itself, and will not be restarted. */
 export function hasFinished(pod: Pod): boolean {
+  if (isStopRequested(pod)) return false;
   const state = mainContainerState(pod);
   return restartPolicyOf(pod) !== undefined && state.kind === "exited" && state.exitCode === 0;
 }

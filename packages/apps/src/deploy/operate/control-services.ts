@@ -3,12 +3,13 @@
  * schedules are applied as a release applies them, so the next release restores the file's values.
  */
 import { randomUUID } from "node:crypto";
+import { isStopRequested } from "@sagong/addons/annotations";
 import type { KubeObject } from "@sagong/api";
 import { escapeLine } from "@sagong/base";
 import { keyIn } from "@sagong/client/objects";
 import { CommandError, type Session, withSignal } from "@sagong/client/session";
 import { RESTARTED_AT } from "../../dev/development-object.ts";
-import { waitForPods } from "../../dev/verbs/project-pods.ts";
+import { listPods, waitForPods } from "../../dev/verbs/project-pods.ts";
 import { isScheduled } from "../../dev/verbs/service-order.ts";
 import { isRunning } from "../../project/project-apps.ts";
 import { DeployLease } from "../release/deploy-lease.ts";
@@ -37,6 +38,16 @@ export async function controlServices(
         `release ${unfinished.number} was interrupted: deploy or roll back first`,
       );
     const steps = planControl(request, apps);
+    const stopped = (await listPods(session, session.namespace)).find(
+      (pod) =>
+        isStopRequested(pod) &&
+        !pod.metadata.deletionTimestamp &&
+        (request.verb === "start" || steps.some(({ app }) => app.hasPod(pod))),
+    );
+    if (stopped)
+      throw new CommandError(
+        `a release was interrupted while it moved the files of pod ${stopped.metadata.name} into a volume: run sagong deploy again. To discard these files, delete that pod`,
+      );
     if (steps.length === 0) say(`There is nothing to ${request.verb}.`);
     const leased = { ...context, session, checkLease: () => lease.check() };
     for (const step of steps) {

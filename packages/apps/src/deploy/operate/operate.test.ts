@@ -179,6 +179,16 @@ describe("controlServices()", () => {
     expect(await deploy()).toContain("Nothing has changed");
   });
 
+  it("keeps the pod of a release that was killed while it moved the pod's files", async () => {
+    const { control, pods } = await releasedProject();
+    const patch = { metadata: { annotations: { "sagong.dev/run-request": "stop" } } };
+    for (const pod of await pods("app=my-web"))
+      await cluster.client.patch(PODS, keyOf(pod), patch, { type: "merge" });
+    for (const verb of ["start", "stop", "restart"] as const)
+      expect(await control({ verb, services: ["my_web"] })).toContain("run sagong deploy again");
+    expect(await control({ verb: "restart", services: ["db"] })).toBe("db has restarted\n");
+  });
+
   it("stops dependents first, and starts a service with its dependencies", async () => {
     const { control, deploy, ps } = await releasedProject();
     expect(await control({ verb: "stop", services: ["db", "my_web", "report"] })).toMatch(

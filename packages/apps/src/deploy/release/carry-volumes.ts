@@ -116,11 +116,12 @@ export async function carryVolumes(
       );
     }
     checkLease();
-    await updateRelease(session, current, { content: amended.content });
   } catch (error) {
     await request(randomUUID());
     throw error;
   }
+  // A write that seems to fail may have succeeded. The copy stays stopped, or its next files would be lost.
+  await updateRelease(session, current, { content: amended.content });
   const planned = await planObjects(session, amended, "restore", releases);
   const applied = planned.filter(({ object }) => isWorkload(object));
   // The next release may be the repair of this service, so it does not have to become ready.

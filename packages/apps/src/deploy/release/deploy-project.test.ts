@@ -185,6 +185,7 @@ it("deploy() carries the files of a stopped copy into a claim, which a failed re
   const requests: string[] = [];
   const { calls } = cluster.session("carry");
   const json = calls.json.bind(calls);
+  const patchNow = calls.patch.bind(calls);
   const node = vi.spyOn(ApiCalls.prototype, "json").mockImplementation(async (request) => {
     if (!request.path.includes("/proxy/")) return json(request);
     const { action, path = "" } = request.body as Record<string, string>;
@@ -193,13 +194,21 @@ it("deploy() carries the files of a stopped copy into a claim, which a failed re
     return { result: { isStaged: true, path: "/volume" } };
   });
   onTestFinished(() => node.mockRestore());
+  // The connection ends during the move. The copy keeps its files, and the next command moves them.
+  const patch = vi.spyOn(ApiCalls.prototype, "patch").mockImplementation(async (...args) => {
+    if (args[0].resource === "secrets") throw new Error("connection lost");
+    return patchNow(...args);
+  });
+  await expect(release("carry", { app })).rejects.toThrow("connection lost");
+  patch.mockRestore();
+  requests.length = 0;
   const output = await release("carry", {
     app,
     job: { image: `fails${DIGEST}`, restart: "no", "x-ephemeral": true },
   });
   expect(output).toMatch(/app stops while its files in \/state move.*Release 2 failed/s);
   expect(requests).toEqual([
-    "stage-container  undefined",
+    "stage-container  stop",
     "stage-container /state stop",
     "commit  stop",
   ]);

@@ -104,6 +104,10 @@ export function explainContainer(facts: Facts, placed: LocatedContainer): Answer
   if (isStopRequested(placed.pod) && !status?.state?.running) {
     return problemAnswer(nameOf("pod", placed.pod), "is stopped on request", {
       field: `metadata.annotations[${RUN_REQUEST}]`,
+      help: [
+        "after sagong dev stop, run sagong dev start",
+        "if a release was interrupted while it moved this pod's files into a volume, run sagong deploy again; deleting the pod may lose these files",
+      ],
     });
   }
   if (terminated?.exitCode === 0 && runsToCompletion(placed.pod)) return undefined;

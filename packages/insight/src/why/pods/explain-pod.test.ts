@@ -434,6 +434,14 @@ describe("explainPod()", () => {
     );
   });
 
+  it.each([0, 143])("names the cure for a container that ended on request with %i", (code) => {
+    const pod = scheduledPod({}, { state: terminatedState(code) });
+    const annotations = { "sagong.dev/restart-policy": "no", "sagong.dev/run-request": "stop" };
+    const answer = explainGivenPod([{ ...pod, metadata: { ...pod.metadata, annotations } }, NODE]);
+    expect(answer).toMatchObject({ isWell: false, text: "is stopped on request" });
+    expect(answer.help?.join()).toContain("sagong deploy");
+  });
+
   const stopped = { terminated: { exitCode: 137, finishedAt: "2026-01-01T00:02:00Z" } };
   const creating = { state: { waiting: { reason: "ContainerCreating" } }, lastState: stopped };
   it.each([
