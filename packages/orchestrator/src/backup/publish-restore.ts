@@ -17,8 +17,9 @@ const apiGroup = "rbac.authorization.k8s.io";
 export async function publishRestore(dataDir: string, client: ObjectClient): Promise<void> {
   const { restoredAtMs } = readRecord(dataDir) ?? {};
   if (restoredAtMs === undefined) return;
-  const patch = { metadata: { annotations: { [RESTORED_AT]: timeText(restoredAtMs) } } };
-  await client.patch(NAMESPACES, { name: SYSTEM }, patch, { type: "merge" });
+  const time = timeText(restoredAtMs);
+  const system = await client.get(NAMESPACES, { name: SYSTEM });
+  if (system.metadata.annotations?.[RESTORED_AT] === time) return;
   const metadata = { name: ROLE };
   await createIfMissing(client, CLUSTER_ROLES, {
     metadata,
@@ -31,4 +32,7 @@ export async function publishRestore(dataDir: string, client: ObjectClient): Pro
     roleRef: { apiGroup, kind: "ClusterRole", name: ROLE },
     subjects: [{ apiGroup, kind: "Group", name: "system:authenticated" }],
   });
+  // Webhooks on namespaces do not run yet, and would refuse a write of the object itself.
+  const patch = { metadata: { annotations: { [RESTORED_AT]: time } } };
+  await client.patch(NAMESPACES, { name: SYSTEM }, patch, { type: "merge", subresource: "status" });
 }

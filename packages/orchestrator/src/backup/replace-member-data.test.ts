@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { CLUSTER_ROLE_BINDINGS, NAMESPACES } from "@sagong/api";
 import { realClock } from "@sagong/base/real";
 import { openMemoryCluster } from "@sagong/insight/fork";
-import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { writeRecord } from "../layout/cluster-record.ts";
 import { lockDataDir } from "../layout/data-dir-lock.ts";
 import { publishRestore } from "./publish-restore.ts";
@@ -64,8 +64,12 @@ it("each start after a restore tells all users its time", async () => {
   await publishRestore(dir, client);
   expect(await readers()).toEqual([]);
   await replace("second");
+  // A webhook whose pod does not run yet refuses writes, and must not keep the cluster from starting.
+  const [patch, create] = [vi.spyOn(client, "patch"), vi.spyOn(client, "create")];
   await publishRestore(dir, client);
   await publishRestore(dir, client);
+  expect(patch.mock.calls.map((call) => call[3])).toMatchObject([{ subresource: "status" }]);
+  expect(create).toHaveBeenCalledTimes(2);
   expect((await client.get(NAMESPACES, system)).metadata.annotations).toEqual({
     "sagong.dev/restored-at": "1970-01-01T00:00:00Z",
   });
