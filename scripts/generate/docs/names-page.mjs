@@ -46,6 +46,7 @@ template-digest | pod | deploy | tells new pods from old ones
 notified notify-test | Secret | Sagong, deploy | the deliveries to a webhook; a request for a test message
 rehearsal-of | label of a Namespace | backup | the namespace whose restore is rehearsed
 details | Event | Sagong | the facts of the event's message, as JSON
+local-node-ports | Namespace kube-system | Sagong | the cluster runs without root, and its node ports answer at localhost
 restored-at | Namespace kube-system | Sagong | the time of the cluster's last restore
 ssh-destination | Node | deploy | [the server for ssh](operate/servers.md#access)
 kept-images | Namespace | deploy | images that nodes must keep

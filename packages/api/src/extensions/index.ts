@@ -1,5 +1,6 @@
 /** Sagong's own annotations, labels and conditions. */
 export { allowedBackupFolders, BACKUP_FOLDERS } from "./protected/backup-folders.ts";
+export { LOCAL_NODE_PORTS } from "./local-node-ports.ts";
 export { RESTORED_AT } from "./restored-at.ts";
 export { withPipefail } from "./shell/with-pipefail.ts";
 export { RELEASE, RELEASED_BY, releasePartOf } from "./protected/release-parts.ts";

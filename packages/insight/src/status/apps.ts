@@ -39,6 +39,13 @@ export interface TypedObject {
   readonly object: Stored;
 }
 
+/** The ports of the cluster that answer at localhost. */
+export interface Localhost {
+  readonly ports: LocalPorts;
+  /** If true, a service has no other address that the machine reaches. */
+  readonly hasNodePorts: boolean;
+}
+
 const INSTANCE = "app.kubernetes.io/instance";
 const CHART = "helm.sh/chart";
 const WORKLOADS: ReadonlySet<unknown> = new Set([
@@ -53,14 +60,14 @@ export function groupApps(
   objects: readonly TypedObject[],
   releases: readonly ProjectRelease[],
   verdicts: Verdicts,
-  localPorts: LocalPorts,
+  localhost: Localhost,
 ): readonly App[] {
   const groups = Map.groupBy(
     objects,
     ({ object }) => `${object.metadata.namespace} ${appName(object)}`,
   );
   return [...groups.values()]
-    .flatMap((members) => describeApp(members, releases, verdicts, localPorts) ?? [])
+    .flatMap((members) => describeApp(members, releases, verdicts, localhost) ?? [])
     .toSorted((a, b) => stateRank(a.state) - stateRank(b.state) || compareText(a.name, b.name));
 }
 
@@ -73,7 +80,7 @@ function describeApp(
   objects: readonly TypedObject[],
   releases: readonly ProjectRelease[],
   verdicts: Verdicts,
-  localPorts: LocalPorts,
+  localhost: Localhost,
 ): App | undefined {
   const members = objects.map(({ type, object }) => {
     const subject = { type, namespace: object.metadata.namespace, name: object.metadata.name };
@@ -101,7 +108,7 @@ function describeApp(
     },
     workloads: workloads.map(({ subject, state }) => ({ ...subject, state })),
     addresses: members.flatMap(({ object, subject }) =>
-      [...new Set(addressesOf(object, localPorts))].map((text) => ({ text, subject })),
+      [...new Set(addressesOf(object, localhost))].map((text) => ({ text, subject })),
     ),
     release: found && {
       number: found.number,
@@ -126,12 +133,12 @@ function countPods(object: KubeObject): PodCount {
   return { ready: Math.min(status?.readyReplicas ?? 0, wanted), wanted };
 }
 
-function addressesOf(object: KubeObject, localPorts: LocalPorts): readonly string[] {
+function addressesOf(object: KubeObject, localhost: Localhost): readonly string[] {
   if (object.kind === "HTTPRoute") return (object as HTTPRoute).spec?.hostnames ?? [];
   if (object.kind === "Ingress") {
     const ingress = object as Ingress;
     const hosts = (ingress.spec?.rules ?? []).flatMap(({ host }) => host ?? []);
-    return hosts.map((host) => ingressUrl(ingress, host, localPorts));
+    return hosts.map((host) => ingressUrl(ingress, host, localhost.ports));
   }
   if (object.kind !== "Service") return [];
   const { spec, status } = object as Service;
@@ -139,7 +146,8 @@ function addressesOf(object: KubeObject, localPorts: LocalPorts): readonly strin
   const host = hostname ?? (ip?.includes(":") ? `[${ip}]` : ip);
   // Only the user knows the address at which a node is reached.
   return (spec?.ports ?? []).flatMap(({ port, nodePort }) => {
-    if (host !== undefined) return `${host}:${port}`;
-    return nodePort && !findInternalAnnotation(object) ? `node port ${nodePort}` : [];
+    if (host !== undefined && !localhost.hasNodePorts) return `${host}:${port}`;
+    if (!nodePort || findInternalAnnotation(object)) return [];
+    return localhost.hasNodePorts ? `localhost:${nodePort}` : `node port ${nodePort}`;
   });
 }

@@ -5,12 +5,15 @@ import {
   DEPLOYMENTS,
   HTTP_ROUTES,
   INGRESSES,
+  isApiError,
+  NAMESPACES,
   NODES,
   qualifiedResource,
   type Resource,
   SERVICES,
   STATEFUL_SETS,
 } from "@sagong/api";
+import { LOCAL_NODE_PORTS } from "@sagong/api/extensions";
 import type { InquirySession } from "../inquiry/inquiry-session.ts";
 import { isTransient } from "../state/answer-state.ts";
 import { isUnhealthy, type ObjectState } from "../state/row-state.ts";
@@ -77,6 +80,8 @@ export async function readClusterStatus(
     session,
     members.map(({ object }) => object),
   );
+  const hasNodePorts =
+    members.some(({ object }) => object.kind === "Service") && (await hasLocalNodePorts(session));
   const verdicts = collectVerdicts(answers);
   const incidents = groupIncidents(answers);
   const progressing = answers
@@ -95,10 +100,21 @@ export async function readClusterStatus(
     progressing,
     doubts: findDoubts(answers),
     notExamined: NOT_EXAMINED,
-    apps: groupApps(members, releases, verdicts, localPorts),
+    apps: groupApps(members, releases, verdicts, { ports: localPorts, hasNodePorts }),
     nodes: nodes.length === 0 ? undefined : { healthy, total: nodes.length },
     checked: answers.length,
     unchecked,
   };
   return { status, verdicts: isComplete ? verdicts : undefined };
+}
+
+/** False if the user may not read the namespace kube-system. */
+async function hasLocalNodePorts({ calls }: InquirySession): Promise<boolean> {
+  try {
+    const { metadata } = await calls.get(NAMESPACES, { name: "kube-system" });
+    return metadata.annotations?.[LOCAL_NODE_PORTS] !== undefined;
+  } catch (error) {
+    if (isApiError(error, "Forbidden", "NotFound")) return false;
+    throw error;
+  }
 }

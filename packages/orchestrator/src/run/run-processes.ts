@@ -1,5 +1,7 @@
 /** Runs a local cluster whose components are processes. */
 import { availableParallelism } from "node:os";
+import { NAMESPACES } from "@sagong/api";
+import { LOCAL_NODE_PORTS } from "@sagong/api/extensions";
 import { formatCount, errorText, reportSlowWait } from "@sagong/base";
 import { isRestart } from "@sagong/base/terminal";
 import { makeStoreCertificates } from "@sagong/client/pki";
@@ -143,6 +145,13 @@ export async function runProcesses(
         publishRestore(layout.dataDir, client),
         publishJoinInfo(layout, { client, ca: pki.ca }),
       ]),
+    );
+    const annotations = { [LOCAL_NODE_PORTS]: namespace ? "true" : null };
+    await client.patch(
+      NAMESPACES,
+      { name: "kube-system" },
+      { metadata: { annotations } },
+      { type: "merge" },
     );
     await client.close();
     start("nodes-ready");
