@@ -31,12 +31,13 @@ import {
 } from "@sagong/insight/doctor";
 import { isContainerRunning } from "@sagong/orchestrator/in-container";
 import { missingForImages } from "@sagong/orchestrator/parts";
-import { readClusterFacts } from "./facts/cluster.ts";
+import { checkLeftFolders, readClusterFacts } from "./facts/cluster.ts";
 import { readContainerFacts } from "./facts/containers.ts";
 import { readDiskFacts } from "./facts/disk.ts";
 import { readMachineFacts } from "./facts/machine.ts";
 import { readFirewallFacts, readPodNetworkFacts, readPortFacts } from "./facts/network.ts";
 import { readDnsAndRegistryFacts, type RegistryChoice } from "./facts/outside.ts";
+import { checkStoppedFolder } from "./facts/stopped-folder.ts";
 
 export interface DoctorContext {
   readonly io: Pick<Io, "env" | "program" | "signal">;
@@ -251,11 +252,16 @@ export class DoctorChecks {
     readonly checks: readonly NodeCheck[];
   }> {
     const { io, clock } = this.#context;
-    const absence = diagnoseFolder(this.#target);
+    const absence = checkStoppedFolder(this.#target) ?? diagnoseFolder(this.#target);
     if (absence) return { findings: [absence], checks: [] };
-    const facts = await readClusterFacts(this.#target, { clock, signal: io.signal });
+    const waiting = { clock, signal: io.signal };
+    const facts = await readClusterFacts(this.#target, waiting);
+    const left =
+      "error" in facts
+        ? []
+        : await runCheck("cluster", () => checkLeftFolders(this.#target, waiting));
     return {
-      findings: diagnoseCluster(facts, this.#target),
+      findings: [...diagnoseCluster(facts, this.#target), ...left],
       checks: "checks" in facts ? facts.checks : [],
     };
   }

@@ -10,6 +10,7 @@ export { Firewall, removeFirewall } from "./firewall/firewall.ts";
 export { updateProtection } from "./firewall/protection.ts";
 export { type KeptFlags, readKeptFlags, writeKeptFlags } from "./layout/kept-flags.ts";
 export { hostOfUrl } from "./layout/machine-layout.ts";
+export { describeLeftFolder, listClusterFolders } from "./backup/left-volumes.ts";
 export { replaceMemberData } from "./backup/replace-member-data.ts";
 export { saveBackup } from "./backup/save-backup.ts";
 export type { BackupSchedule } from "./layout/backup-schedule.ts";
@@ -20,7 +21,8 @@ export {
   isPortFree,
 } from "./layout/check-ports.ts";
 export { claimAddresses } from "./layout/claim-addresses.ts";
-export { claimDataDir } from "./layout/claim-data-dir.ts";
+export { checkClusterRecord } from "./layout/check-cluster-record.ts";
+export { checkNewFolder, claimDataDir } from "./layout/claim-data-dir.ts";
 export { claimPodRange } from "./layout/claim-pod-range.ts";
 export {
   isNetworkChosen,
@@ -49,7 +51,7 @@ export {
   writeEnvironmentFile,
 } from "./layout/environment-file.ts";
 export { addressOnMachine, type ClusterLayout, clusterLayout, HOST } from "./layout/layout.ts";
-export { hasRun } from "./layout/lost-members.ts";
+export { findMembersWithoutData, hasRun } from "./layout/lost-members.ts";
 export {
   defaultAddress,
   findUnroutedRanges,

@@ -3,8 +3,18 @@ import type { Stored } from "@sagong/api";
 import { isSimulatedNode } from "@sagong/api/extensions";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
-import type { ClusterFacts, DoctorTarget, NodeCheck } from "@sagong/insight/doctor";
-import type { WaitDependencies } from "@sagong/orchestrator/parts";
+import {
+  type ClusterFacts,
+  type DoctorTarget,
+  type Finding,
+  type NodeCheck,
+  warningFinding,
+} from "@sagong/insight/doctor";
+import {
+  describeLeftFolder,
+  listClusterFolders,
+  type WaitDependencies,
+} from "@sagong/orchestrator/parts";
 import { requestPodCheck, readFromCluster } from "../cluster-api.ts";
 import { firstNodeName } from "../target.ts";
 
@@ -58,6 +68,20 @@ export async function readClusterFacts(
   } catch (error) {
     return { error: errorText(error) };
   }
+}
+
+/** Warns of each claim whose files are in the data folder, although the cluster lacks its volume. */
+export async function checkLeftFolders(
+  { dataDir }: DoctorTarget,
+  waiting: WaitDependencies,
+): Promise<readonly Finding[]> {
+  const folders = listClusterFolders(dataDir).filter(({ claim }) => claim !== undefined);
+  if (folders.length === 0) return [];
+  const request = { path: "/api/v1/persistentvolumes", limitMs: API_LIMIT_MS };
+  const { items } = (await readFromCluster(dataDir, request, waiting)) as ObjectList; // Only names are read.
+  return folders
+    .filter(({ name }) => !items.some(({ metadata }) => metadata.name === name))
+    .map((folder) => warningFinding("cluster", describeLeftFolder(folder)));
 }
 
 function stateOf(

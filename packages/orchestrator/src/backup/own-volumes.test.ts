@@ -13,6 +13,7 @@ import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { LOCAL_PROVISIONER, PROVISIONED_BY } from "@sagong/api/types";
 import { ObjectCodec } from "@sagong/apiserver/storage";
 import type { StoreContents } from "@sagong/kv/backup";
+import { recordVolumeClaim } from "@sagong/node/left-folders";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { LocalVolumes } from "./own-volumes.ts";
 
@@ -118,6 +119,20 @@ it("a cluster keeps its volume files when it is restored into the folder that co
   expect(restoreVolumes(volumes, [toVolumeWrite(data)]).get("pvc-data")).toEqual(data);
   expect(volumes.describeMissingFiles()).toEqual([]);
   expect(readFileSync(join(data.spec?.local?.path ?? "", "file"), "utf8")).toBe("kept");
+});
+
+it("names the folders of volumes that the backup lacks, each with its claim", () => {
+  const [data, newer, old] = [volumeOf("data"), volumeOf("newer"), volumeOf("old")];
+  for (const volume of [data, newer, old]) writeVolumeContent(volume, "kept");
+  const node = nodeFolder("first");
+  mkdirSync(join(node, "volumes", "pvc-empty"));
+  for (const volume of [data, newer]) recordVolumeClaim(node, volume);
+  const volumes = open("first");
+  restoreVolumes(volumes, [toVolumeWrite(data)]);
+  expect(volumes.describeLeftFolders(join(dir, "first"))).toEqual([
+    expect.stringContaining(`${node}/volumes/pvc-newer has files of the claim default/newer`),
+    expect.stringContaining(`${node}/volumes/pvc-old has files of an unknown claim`),
+  ]);
 });
 
 it("a volume keeps its path if the restore reaches the cluster's folder through a link", () => {

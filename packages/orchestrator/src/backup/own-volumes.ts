@@ -16,6 +16,7 @@ import { LOCAL_PROVISIONER, nodeOfVolume, PROVISIONED_BY } from "@sagong/api/typ
 import { ObjectCodec, STORE_ROOT } from "@sagong/apiserver/storage";
 import type { FoundVersion, StoreContents } from "@sagong/kv/backup";
 import { volumeFolder } from "@sagong/node";
+import { describeLeftFolder, listClusterFolders } from "./left-volumes.ts";
 import { missingFilesAdvice } from "./missing-files-advice.ts";
 
 const VOLUMES = `${STORE_ROOT}/persistentvolumes/`;
@@ -77,6 +78,13 @@ export class LocalVolumes {
         `The pods of these encrypted volumes may wait for their files, see sagong why: ${formatNames([...this.#unreadable])}.`,
       );
     return sentences;
+  }
+
+  /** Returns a message for each volume in the cluster's folder that the backup lacks. */
+  describeLeftFolders(dataDir: string): readonly string[] {
+    return listClusterFolders(dataDir)
+      .filter(({ name }) => !this.#volumes.has(VOLUMES + name) && !this.#unreadable.has(name))
+      .map((folder) => `${describeLeftFolder(folder)}.`);
   }
 
   *#rewriteVersions(versions: Generator<FoundVersion, number>): Generator<FoundVersion, number> {

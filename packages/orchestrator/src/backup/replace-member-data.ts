@@ -37,7 +37,7 @@ type WriteMemberData = (
 export interface ReplacedData {
   /** The locations to which the old data was moved. */
   readonly moved: readonly MovedFolder[];
-  /** Messages for the user about volumes without files. */
+  /** Messages for the user about volumes without files, and files without a volume. */
   readonly volumes: readonly string[];
 }
 
@@ -81,7 +81,7 @@ export async function replaceMemberData(
         ),
         ownVolumes,
       );
-      volumes = ownVolumes.describeMissingFiles();
+      volumes = [...ownVolumes.describeMissingFiles(), ...ownVolumes.describeLeftFolders(dataDir)];
     } catch (error) {
       await clear();
       throw error;

@@ -33,12 +33,7 @@ export async function claimDataDir(options: DataDirClaim): Promise<() => void> {
       if (isNew || isNetworkChosen !== record.isNetworkChosen)
         writeRecord(dataDir, { ...record, network, isNetworkChosen });
     } else {
-      const others = listUnexpectedEntries(dataDir).filter((name) => !name.startsWith(LOCK));
-      if (others.length > 0) {
-        throw new ClusterError(
-          `Cannot use data directory ${dataDir}: it contains ${others.slice(0, 3).join(", ")} but no Sagong cluster; choose an empty folder with --data-dir`,
-        );
-      }
+      checkNewFolder(dataDir);
       const network = newNetwork(options);
       writeRecord(dataDir, {
         format: 1,
@@ -57,6 +52,15 @@ export async function claimDataDir(options: DataDirClaim): Promise<() => void> {
     release();
     throw error;
   }
+}
+
+/** Throws `ClusterError` if a folder without a record has files that a new cluster must not take. */
+export function checkNewFolder(dataDir: string): void {
+  const others = listUnexpectedEntries(dataDir).filter((name) => !name.startsWith(LOCK));
+  if (others.length === 0) return;
+  throw new ClusterError(
+    `Cannot use data directory ${dataDir}: it contains ${others.slice(0, 3).join(", ")} but no Sagong cluster; choose an empty folder with --data-dir`,
+  );
 }
 
 /** Creates the folder if it is missing. Rejects with `ClusterError`. */

@@ -160,6 +160,52 @@ it("a claim gets no pod while an empty folder stands in the place of its files",
   expect(await cluster.log("after", "main")).toBe("kept\n");
 });
 
+/** Writes a file to a new claim. Then removes the pod and the claim, and returns the volume's name. */
+async function writeAndDeleteClaim(name: string): Promise<string> {
+  await runPodOnClaim(name, name, "echo kept > data/file");
+  await waitForSuccess(name);
+  await cluster.remove(name, 0);
+  await cluster.waitUntilGone(name);
+  const key = { namespace: "default", name };
+  const { spec } = await cluster.client.get(PERSISTENT_VOLUME_CLAIMS, key);
+  const patch = { metadata: { finalizers: null } };
+  const volume = { name: spec?.volumeName ?? "" };
+  await cluster.client.patch(PERSISTENT_VOLUMES, volume, patch, { type: "merge" });
+  await cluster.client.patch(PERSISTENT_VOLUME_CLAIMS, key, patch, { type: "merge" });
+  await cluster.client.delete(PERSISTENT_VOLUME_CLAIMS, key);
+  return volume.name;
+}
+
+it("a claim that a restore has lost does not start empty beside its files", async () => {
+  const name = await writeAndDeleteClaim("lost");
+  await cluster.client.delete(PERSISTENT_VOLUMES, { name });
+  await cluster.restart();
+  await runPodOnClaim("lost", "again", "cat data/file");
+  const key = { namespace: "default", name: "lost" };
+  const { metadata } = await cluster.client.get(PERSISTENT_VOLUME_CLAIMS, key);
+  const from = join(cluster.dataDir, "volumes", name);
+  const to = join(cluster.dataDir, "volumes", `pvc-${metadata.uid}`);
+  await cluster.until("again", (pod) =>
+    expect(statusOf(pod, "main").state?.waiting?.message).toContain(`mv ${from} ${to}`),
+  );
+  renameSync(from, to);
+  await waitForSuccess("again");
+  expect(await cluster.log("again", "main")).toBe("kept\n");
+});
+
+it("a claim starts empty after its retained volume was released and deleted", async () => {
+  const name = await writeAndDeleteClaim("retained");
+  const spec = { persistentVolumeReclaimPolicy: "Retain" };
+  await cluster.client.patch(PERSISTENT_VOLUMES, { name }, { spec }, { type: "merge" });
+  const options = { type: "merge", subresource: "status" } as const;
+  const status = { phase: "Released" };
+  await cluster.client.patch(PERSISTENT_VOLUMES, { name }, { status }, options);
+  await cluster.client.delete(PERSISTENT_VOLUMES, { name });
+  await runPodOnClaim("retained", "fresh", "test ! -e data/file");
+  await waitForSuccess("fresh");
+  expect(existsSync(join(cluster.dataDir, "volumes", name, "file"))).toBe(true);
+});
+
 it("a volume with the path of another cluster's folder gets this node's folder", async () => {
   const original = join(cluster.dataDir, "original/volumes/pvc-restored");
   mkdirSync(original, { recursive: true });

@@ -8,7 +8,9 @@
  * PersistentVolume is deleted.
  * NV3 only folders with a path from `volumeFolder()` are created, used or removed, whatever an object says.
  * NV4 a folder is created only with its volume. A claim whose files are missing gets no pod.
+ * NV5 a claim gets no new volume while this node has the files of a lost claim with the same name.
  */
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import {
   ifFound,
@@ -38,7 +40,7 @@ import {
   SELECTED_NODE,
   selectsVolumes,
 } from "@sagong/api/types";
-import type { Clock, Logger } from "@sagong/base";
+import { type Clock, type Logger, quoteIfNeeded } from "@sagong/base";
 import { removeTreeSync } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
 import { type EventRecorder, referenceTo, WorkQueue } from "@sagong/client/controller";
@@ -46,10 +48,14 @@ import { Informer } from "@sagong/client/informer";
 import type { NodeAddOns } from "../add-ons.ts";
 import { VolumeError } from "../pod/volumes/volume-context.ts";
 import { forgetVolumeFiles, requireVolumeFiles } from "../pod/volumes/volume-files.ts";
+import { listFilledFolders, recordVolumeClaim } from "./left-folders.ts";
 import { makeVolumeFolder, ownVolumeFolder, volumeFolder } from "./volume-folder.ts";
 
 /** Maximum attempts to bind a claim that others are changing. */
 const MAX_TRIES = 5;
+
+/** Ends when a user moves the files, which changes no object. */
+class LeftFilesError extends VolumeError {}
 
 export interface LocalProvisionerDependencies {
   readonly client: ObjectClient;
@@ -93,7 +99,9 @@ export class LocalProvisioner {
     });
     this.claims.start();
     this.#volumes.onChange((now) => {
-      if (now && this.#shouldDelete(now)) this.#released.add(now.metadata.name);
+      if (!now || !this.#isOwn(now)) return;
+      if (this.#shouldDelete(now)) this.#released.add(now.metadata.name);
+      recordVolumeClaim(this.#dataDir, now);
     });
     this.#volumes.start();
   }
@@ -160,6 +168,7 @@ export class LocalProvisioner {
       const about = referenceTo(PERSISTENT_VOLUME_CLAIMS, claim);
       const reason = "ProvisioningFailed";
       this.#events.record({ about, type: "Warning", reason, message: error.message });
+      if (error instanceof LeftFilesError) throw error; // The queue tries again.
     }
   }
 
@@ -194,6 +203,7 @@ export class LocalProvisioner {
     const name = `pvc-${claim.metadata.uid}`;
     const path = volumeFolder(this.#dataDir, name);
     if (path === undefined) throw new VolumeError(`"${name}" is not a valid name for a volume`);
+    if (!existsSync(path)) await this.#refuseBesideLeftFiles(claim, path);
     await makeVolumeFolder(path);
     const { reclaimPolicy, mountOptions } = storageClass ?? {};
     const nodeName = this.#nodeName;
@@ -211,6 +221,18 @@ export class LocalProvisioner {
       if (!isApiError(error, "AlreadyExists")) throw error;
     }
     return name;
+  }
+
+  async #refuseBesideLeftFiles(claim: PersistentVolumeClaim, path: string): Promise<void> {
+    const { namespace, name } = claim.metadata;
+    for (const left of listFilledFolders(this.#dataDir)) {
+      if (left.claim !== `${namespace}/${name}`) continue;
+      if (await this.#find(PERSISTENT_VOLUMES, { name: left.name })) continue;
+      const [from, to, aside] = [left.path, path, `${left.path}.old`].map(quoteIfNeeded);
+      throw new LeftFilesError(
+        `claim "${name}" has files on ${this.#nodeName} from before a restore of the cluster: use them with \`mv ${from} ${to}\`, or start empty with \`mv ${from} ${aside}\``,
+      );
+    }
   }
 
   #requireProvisionable(claim: PersistentVolumeClaim, storageClass?: StorageClass): void {
@@ -236,6 +258,12 @@ export class LocalProvisioner {
     return (
       status?.phase === "Released" &&
       spec?.persistentVolumeReclaimPolicy === "Delete" &&
+      this.#isOwn(volume)
+    );
+  }
+
+  #isOwn(volume: Stored<PersistentVolume>): boolean {
+    return (
       ownVolumeFolder(this.#dataDir, volume) !== undefined &&
       nodeOfVolume(volume) === this.#nodeName
     );

@@ -61,7 +61,7 @@ function recordPath(folder: string): string {
   return join(folder, "../../volume-identities", basename(folder));
 }
 
-function isEmpty(folder: string): boolean {
+export function isEmpty(folder: string): boolean {
   try {
     const entries = opendirSync(folder);
     const names = [entries.readSync()?.name, entries.readSync()?.name];
