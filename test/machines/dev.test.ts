@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { removeTreeSync } from "@sagong/base/real";
 import { freePorts } from "@sagong/base/testing";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { listProcesses } from "../support/local-cluster.ts";
 import { hasMachines } from "../support/machines.ts";
 import { findTool, type Outcome, run } from "../support/tools.ts";
@@ -59,6 +59,10 @@ services:
     build: { context: api, dockerfile: api.Dockerfile }
     command: ["sh", "-c", "while :; do echo ${greeting}; sleep 1; done"]
     depends_on: [api]
+  kept:
+    build: { context: api, dockerfile: api.Dockerfile }
+    command: ["sh", "-c", "echo run >>/runs; echo $$(cat /runs); exec sleep 600"]
+    develop: { watch: [{ action: restart, path: settings }] }
   n:
     build: { context: api, dockerfile: api.Dockerfile }
     scale: 2
@@ -81,6 +85,7 @@ services:
     write("api/api.Dockerfile", base);
     write("web/site/index.html", "first");
     write("data/index.html", "data");
+    write("settings", "");
     write("compose.yaml", compose("hello"));
     dev = spawn(process.execPath, [SAGONG, "dev", `--port-offset=${portOffset}`], {
       cwd: app,
@@ -100,7 +105,7 @@ services:
       await once(dev, "exit");
     }
     await run(process.execPath, [SAGONG, "stop"], { cwd: app, env });
-    for (const service of ["web", "api", "worker", "n", "broken"])
+    for (const service of ["web", "api", "worker", "kept", "n", "broken"])
       await run(process.execPath, [SAGONG, "image", "rm", `shop-${service}`], { env });
     removeTreeSync(dir);
   }, LIMIT_MS);
@@ -156,6 +161,13 @@ services:
     expect(said.split("The app is ready")[1]).not.toContain("Building");
   });
 
+  it("keeps a container's files through a restart by a watch rule", async () => {
+    write("settings", "new");
+    await retryUntil("the second run finds the file", LIMIT_MS, async () => {
+      expect(said).toMatch(/^kept +\| run run$/m);
+    });
+  });
+
   it("deploys an edited compose file, and says why a service fails", async () => {
     write(
       "compose.yaml",
@@ -204,6 +216,18 @@ services:
     const tested = await finish("--reset", "--test", test);
     expect(tested).toMatchObject({ code: 7, stdout: "second" });
     expect(listProcesses().filter(({ command }) => command.includes(dir))).toEqual([]);
+  });
+
+  it("keeps a container's files through stop and up", async () => {
+    const verb = (...words: readonly string[]): Promise<Outcome> =>
+      run(process.execPath, [SAGONG, "dev", ...words], { cwd: app, env, timeoutMs: LIMIT_MS });
+    onTestFinished(async () => void (await verb("down")));
+    const up = () => verb("up", "-d", `--port-offset=${portOffset}`, "kept");
+    expect(await up()).toMatchObject({ code: 0 });
+    expect(await verb("exec", "kept", "sh", "-c", "echo mine >/note")).toMatchObject({ code: 0 });
+    expect(await verb("stop", "kept")).toMatchObject({ code: 0 });
+    expect(await up()).toMatchObject({ code: 0 });
+    expect(await verb("exec", "kept", "cat", "/note")).toMatchObject({ stdout: "mine\n" });
   });
 
   it("fails if a service's registry does not answer, although this machine has its command", async () => {

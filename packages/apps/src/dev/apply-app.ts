@@ -5,7 +5,12 @@
  * also describes it.
  */
 import { createHash } from "node:crypto";
-import { isStopRequested, SERVICE_REVISION, serviceState } from "@sagong/addons/annotations";
+import {
+  isStopRequested,
+  SERVICE_REVISION,
+  serviceState,
+  WAIT_FOR,
+} from "@sagong/addons/annotations";
 import { type KubeObject, PODS, qualifiedResource, type Resource } from "@sagong/api";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Job } from "@sagong/api/gen/batch-v1";
@@ -35,6 +40,7 @@ import {
   TIMEOUT_MS,
   WORKLOADS,
 } from "../project/project-apps.ts";
+import { containerIdOf, sendRequest, waitForPods } from "./verbs/project-pods.ts";
 
 export const DEV_WRITER: PlanWriter = {
   fieldManager: "sagong-dev",
@@ -83,8 +89,10 @@ export interface DeployOptions {
 
 interface AppStep extends PlanStep {
   readonly target: ManifestTarget;
-  /** Pods of a compose service that have ended, and run again. */
+  /** Pods of a compose service that have ended, and are replaced. */
   readonly ended: readonly Pod[];
+  /** Ended pods whose containers start again, and so keep their files. */
+  readonly resumed: readonly Pod[];
 }
 
 /** Applies all manifests, and deletes the project's objects that they no longer contain. */
@@ -138,6 +146,10 @@ async function applyStage(
     decide: (target, live) => planStep(session, target, live, options),
   });
   await warnOfLosses(session, steps);
+  await resumePods(
+    session,
+    steps.flatMap(({ resumed }) => resumed),
+  );
   const written = await applyPlan(session, steps.flatMap(withEndedPods), DEV_WRITER);
   const apps: App[] = [];
   for (const step of steps) {
@@ -151,6 +163,27 @@ async function applyStage(
     apps.push({ ...app, isCurrent: (pod) => app.isCurrent(pod) && !old.has(pod.metadata.uid) });
   }
   return { apps, objects: [...written.values()] };
+}
+
+/** The node applies the conditions of `depends_on` only to a new pod. */
+function canResume(pod: Pod): boolean {
+  const { metadata, status } = pod;
+  const isLive = !metadata.deletionTimestamp && !isFinalPhase(status?.phase);
+  return isLive && containerIdOf(pod) !== undefined && !metadata.annotations?.[WAIT_FOR];
+}
+
+/** Resolves when no pod shows its old end, which a new dependent would take for a failure. */
+async function resumePods(session: Session, old: readonly Pod[]): Promise<void> {
+  if (old.length === 0) return;
+  const now = new Date(session.clock.wallMs()).toISOString();
+  for (const pod of old) await sendRequest(session, pod, now);
+  const ids = new Set(old.map(containerIdOf));
+  const names = old.map(({ metadata }) => metadata.name).join(", ");
+  await waitForPods(session, `${names} has not started`, (pods) =>
+    pods.every(
+      (pod) => !ids.has(containerIdOf(pod)) || pod.status?.containerStatuses?.[0]?.state?.waiting,
+    ),
+  );
 }
 
 /** A Job is replaced together with its pods. The other controllers replace a deleted pod. */
@@ -217,11 +250,14 @@ async function planStep(
     );
   const service = serviceOf(target, options);
   const runsAgain = options.runsAgain(service ?? target.name);
-  const ended = service && runsAgain ? await listEndedPods(session, target) : [];
-  if (owner !== options.project) return { action: "update", object: target.object, target, ended };
+  const over = service && runsAgain ? await listEndedPods(session, target) : [];
+  const resumed = type === "jobs.batch" ? [] : over.filter(canResume);
+  const ended = over.filter((pod) => !resumed.includes(pod));
+  if (owner !== options.project)
+    return { action: "update", object: target.object, target, ended, resumed };
   const labels = { ...target.object.metadata.labels, [OWN_LABEL]: owner };
   const object = { ...target.object, metadata: { ...target.object.metadata, labels } };
-  const step = { object, target: { ...target, object }, ended };
+  const step = { object, target: { ...target, object }, ended, resumed };
   if (!live) return { ...step, action: "create" };
   // A Job's status lags a moment behind its pod's status.
   const isOver = hasEnded(target, live) || (type === "jobs.batch" && ended.length > 0);

@@ -1,5 +1,5 @@
 /** Adapts a workload of a compose project for development. Pure. */
-import { ANONYMOUS_VOLUMES, UPDATED_FILES } from "@sagong/addons/annotations";
+import { ANONYMOUS_VOLUMES } from "@sagong/addons/annotations";
 import type { KubeObject } from "@sagong/api";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Container, PodTemplateSpec, Volume } from "@sagong/api/gen/core-v1";
@@ -12,10 +12,6 @@ export interface DevOverrides {
   readonly imageName?: string | undefined;
   /** Whether the project builds the image itself. */
   readonly isBuilt: boolean;
-  /** Changes with every restart that was asked for. */
-  readonly restartedAt?: string | undefined;
-  /** Value of the annotation with the files that were copied before the restart. */
-  readonly updatedFiles?: string | undefined;
   /** Folder for the anonymous volumes. Default: they end with the pod. */
   readonly anonymousFolder?: string | undefined;
   readonly staged: readonly StagedFiles[];
@@ -35,13 +31,10 @@ export function applyDevOverrides(object: KubeObject, development: DevOverrides)
   const { spec } = object as { spec?: { template?: PodTemplateSpec } }; // Only workloads have a template.
   if (!spec?.template) return object;
   const { metadata = {}, spec: pod = { containers: [] } } = spec.template;
-  const { image, imageName, isBuilt, restartedAt, updatedFiles, anonymousFolder, staged } =
-    development;
+  const { image, imageName, isBuilt, anonymousFolder, staged } = development;
   const annotations = {
     ...metadata.annotations,
     ...(image === undefined ? {} : { [IMAGE]: image }),
-    ...(restartedAt === undefined ? {} : { [RESTARTED_AT]: restartedAt }),
-    ...(updatedFiles === undefined ? {} : { [UPDATED_FILES]: updatedFiles }),
     ...(anonymousFolder === undefined ? {} : { [ANONYMOUS_VOLUMES]: ANONYMOUS_NAME }),
   };
   const [container = { name: "" }, ...others] = pod.containers;

@@ -13,7 +13,7 @@ import { isApiError, PODS } from "@sagong/api";
 import { errorText } from "@sagong/base";
 import { aborted } from "@sagong/base/terminal";
 import { execInPod, type Manifest } from "@sagong/client/objects";
-import { errorLine, type Session } from "@sagong/client/session";
+import { errorLine, type Session, withSignal } from "@sagong/client/session";
 import type { WatchRule, Workload } from "@sagong/compose";
 import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
 import { hasSubordinateIds } from "@sagong/node/runtime";
@@ -36,6 +36,8 @@ import { serviceDnsProblem } from "./names-obstacle.ts";
 import { requestedPorts } from "./port-wishes.ts";
 import type { RunningApp } from "./running-app.ts";
 import { getServiceImage, readImageVolumes } from "./service-image.ts";
+import { restartApp } from "./verbs/control-containers.ts";
+import { isScheduled } from "./verbs/service-order.ts";
 import { stageFiles } from "./watch/prepare-shared-folders.ts";
 import { recordStagedFiles, stagingKey, reuseUnchangedFiles } from "./watch/reuse-staged-files.ts";
 import { effectOf } from "./watch/sync-or-rebuild.ts";
@@ -212,15 +214,21 @@ export class LiveProject {
     for (const { workload, rule, paths } of this.#copiedMeanwhile.splice(0))
       this.#copy(workload, rule, paths);
     this.#copiedMeanwhile = undefined;
-    for (const { name } of workloads) {
-      const known = this.#developments.get(name);
-      if (!known || !this.#toRestart.delete(name)) continue;
-      const restartedAt = new Date(clock.wallMs()).toISOString();
-      const updates = this.#updates.get(name);
-      const updatedFiles = updates && updatedFilesText(updates);
-      this.#developments.set(name, { ...known, restartedAt, updatedFiles });
-    }
     await this.#deploy();
+    await this.#restartChanged();
+  }
+
+  /** The containers keep their files, as in Compose. After a further change, the next update goes on. */
+  async #restartChanged(): Promise<void> {
+    const { signal } = this.#next;
+    const session = withSignal(this.#options.session, signal);
+    for (const app of this.#apps) {
+      if (!this.#toRestart.delete(app.name) || isScheduled(app)) continue;
+      await restartApp(session, app).catch((error: unknown) => {
+        if (!signal.aborted) throw error;
+        this.#toRestart.add(app.name);
+      });
+    }
   }
 
   /** Watches the files of the new version, and shows the warnings that are new. */

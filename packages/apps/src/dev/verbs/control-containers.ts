@@ -1,7 +1,6 @@
 /** Stops, starts and restarts the containers of one workload, and waits for the result. */
 import {
   isStopRequested,
-  RUN_REQUEST,
   serviceState,
   serviceStateText,
   STOP_REQUEST,
@@ -16,7 +15,7 @@ import { applyPlan } from "../../project/apply-plan.ts";
 import { type App, isRunning } from "../../project/project-apps.ts";
 import { DEV_WRITER } from "../apply-app.ts";
 import { RESTARTED_AT } from "../development-object.ts";
-import { currentPods, listPods, waitForPods } from "./project-pods.ts";
+import { containerIdOf, currentPods, listPods, sendRequest, waitForPods } from "./project-pods.ts";
 import { dependenciesOf, meetsCondition, runsOnce } from "./service-order.ts";
 
 export async function stopApp(session: Session, app: App): Promise<void> {
@@ -109,11 +108,6 @@ async function waitForDependencies(session: Session, app: App, all: readonly App
   }
 }
 
-async function sendRequest({ calls }: Session, pod: Pod, request: string): Promise<void> {
-  const patch = { metadata: { annotations: { [RUN_REQUEST]: request } } };
-  await ifFound(calls.patch(PODS, keyOf(pod), { type: "merge", patch }));
-}
-
 function reportNoReplicas({ io }: Session, app: App): void {
   const advice = rewriteCommandHints("sagong dev up -d", io.env);
   io.err(`${app.service} has no replicas. To restore the number in its file: ${advice}\n`);
@@ -121,8 +115,4 @@ function reportNoReplicas({ io }: Session, app: App): void {
 
 function replicasOf({ object }: App): number {
   return (object as Deployment).spec?.replicas ?? 1; // Other kinds have the same field, or none.
-}
-
-function containerIdOf({ status }: Pod): string | undefined {
-  return status?.containerStatuses?.[0]?.containerID;
 }

@@ -1,6 +1,6 @@
 /** Finds the services and pods that a verb of `sagong dev` or `sagong deploy` is about. */
-import { serviceState, serviceStateText } from "@sagong/addons/annotations";
-import { PODS } from "@sagong/api";
+import { RUN_REQUEST, serviceState, serviceStateText } from "@sagong/addons/annotations";
+import { ifFound, keyOf, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { defaultContainer, followObjects, type LogSource } from "@sagong/client/objects";
@@ -79,4 +79,13 @@ export function waitForPods(
     for await (const found of followObjects(session, PODS, { namespace, signal }))
       if (isDone([...found.values()] as readonly Pod[])) return; // The resource determines the type.
   });
+}
+
+export async function sendRequest({ calls }: Session, pod: Pod, request: string): Promise<void> {
+  const patch = { metadata: { annotations: { [RUN_REQUEST]: request } } };
+  await ifFound(calls.patch(PODS, keyOf(pod), { type: "merge", patch }));
+}
+
+export function containerIdOf({ status }: Pod): string | undefined {
+  return status?.containerStatuses?.[0]?.containerID;
 }
