@@ -107,6 +107,7 @@ sagong deploy exec app sh -c 'mkdir -p /state; echo first >/state/last; echo sec
 sed -i /x-ephemeral/d compose.yaml
 sagong deploy --yes
 sagong delete pod -n shop app-0
+sagong wait -n shop --for=create pod/app-0
 sagong wait -n shop --for=condition=Ready pod/app-0
 sagong deploy exec app cat /listed/file /state/last`;
 
