@@ -147,6 +147,7 @@ export async function openServer(
       openId: { issuer: tokens.settings.issuers[0] ?? "", keys: () => tokens.keys.verifying },
       isStoreReady: () => Promise.resolve(true),
       nodeClient,
+      agentActions: API_SERVER_ADD_ONS.agentActions,
       aggregation,
       audit,
       fairness: fairnessOf?.(registry),
