@@ -3,6 +3,10 @@ import { linkSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { hasCode, isRecord } from "@sagong/base";
 import { identifyProcess, isSameProcess, type ProcessIdentity } from "./process-identity.ts";
 
+/** The second try follows the removal of a dead process's lock. */
+const TRIES_MAX = 2;
+const NO_HARD_LINKS = ["EPERM", "ENOTSUP", "ENOSYS"];
+
 export type LockHolder = ProcessIdentity & Readonly<Record<string, unknown>>;
 
 /**
@@ -15,11 +19,12 @@ export function takeLockFile(
   fields: object = {},
 ): () => void {
   const own = `${path}.${process.pid}`;
-  writeFileSync(own, JSON.stringify({ ...identifyProcess(process.pid), ...fields }));
+  const text = JSON.stringify({ ...identifyProcess(process.pid), ...fields });
+  writeFileSync(own, text);
   try {
-    for (;;) {
+    for (let tries = 0; tries < TRIES_MAX; tries++) {
       try {
-        linkSync(own, path); // Nobody reads a partial file.
+        createFrom(own, path, text);
         return () => rmSync(path, { force: true });
       } catch (error) {
         if (!hasCode(error, "EEXIST")) throw error;
@@ -30,6 +35,17 @@ export function takeLockFile(
     }
   } finally {
     rmSync(own, { force: true });
+  }
+  throw new Error(`Cannot lock ${path}: another process is taking the lock`);
+}
+
+/** Fails if `path` exists. A hard link is never read half written, but FAT and some shares have none. */
+function createFrom(own: string, path: string, text: string): void {
+  try {
+    linkSync(own, path);
+  } catch (error) {
+    if (!NO_HARD_LINKS.some((code) => hasCode(error, code))) throw error;
+    writeFileSync(path, text, { flag: "wx" });
   }
 }
 
