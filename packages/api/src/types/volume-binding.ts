@@ -3,6 +3,7 @@
  * (k8s.io/component-helpers/storage/volume). Pure.
  */
 import type { Node, PersistentVolume, PersistentVolumeClaim } from "../gen/core-v1.ts";
+import type { ObjectMeta } from "../gen/meta-v1.ts";
 import type { StorageClass } from "../gen/storage-v1.ts";
 import { matchesLabels } from "../selectors/label-selector.ts";
 import { amountOf } from "./resource-requirements.ts";
@@ -20,6 +21,11 @@ export const SELECTED_NODE = "volume.kubernetes.io/selected-node";
  * the volume. The scheduler avoids these nodes until the provisioner removes the annotation.
  */
 export const NODES_WITHOUT_ROOM = "sagong.dev/nodes-without-room";
+/**
+ * A Node annotation that lists, as `NAMESPACE/CLAIM` and separated by commas, the claims whose files
+ * the node still has, although a restore of the cluster has removed their volumes.
+ */
+export const LOST_CLAIMS = "sagong.dev/lost-claims";
 /** Annotation of a volume: the provisioner that created it and will delete it. */
 export const PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
 /**
@@ -171,4 +177,9 @@ export function bindingPatch(
     },
     spec: { volumeName },
   };
+}
+
+/** Whether the node has the files of a lost claim with this name. */
+export function hasLostClaim({ metadata }: Node, { namespace, name }: ObjectMeta): boolean {
+  return metadata.annotations?.[LOST_CLAIMS]?.split(",").includes(`${namespace}/${name}`) ?? false;
 }

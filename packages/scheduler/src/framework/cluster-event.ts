@@ -6,6 +6,7 @@ import type { Stored } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import type { Node, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { NamespaceLabels } from "./affinity-term.ts";
+import { LOST_CLAIMS } from "@sagong/api/types";
 import type { CandidateNode } from "./plugin.ts";
 import type { PodInfo } from "./pod-info.ts";
 
@@ -60,6 +61,8 @@ export function nodeEvents(now: Node | undefined, before: Node | undefined): Clu
   if (differs(now.status?.declaredFeatures, before.status?.declaredFeatures))
     events.push("node-features");
   if (differs(now.metadata.labels, before.metadata.labels)) events.push("node-labels");
+  if (now.metadata.annotations?.[LOST_CLAIMS] !== before.metadata.annotations?.[LOST_CLAIMS])
+    events.push("storage-changed");
   if (differs(now.spec?.taints, before.spec?.taints)) events.push("node-taints");
   const [isClosed, wasClosed] = [now, before].map(({ spec }) => spec?.unschedulable === true);
   if (isClosed !== wasClosed) events.push("node-unschedulable");

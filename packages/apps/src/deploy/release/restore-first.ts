@@ -26,6 +26,7 @@ import { defaultClassOf } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
 import {
   classNameOf,
+  hasLostClaim,
   LOCAL_PROVISIONER,
   localVolume,
   nodeOfVolume,
@@ -86,6 +87,8 @@ export async function planFirstRestores(
     );
     const { provisioner } = (await findClass(session, one.claim)) ?? {};
     if (one.claim.spec?.volumeName || provisioner !== LOCAL_PROVISIONER) continue;
+    // The files that a node still has are newer than their backup.
+    if (app.liveNodes.some((live) => hasLostClaim(live, { namespace, name: claim }))) continue;
     try {
       if (!node) throw new CommandError("no server accepts the pods of all volumes");
       const request = { action: "list", namespace, claim, entries } as const;

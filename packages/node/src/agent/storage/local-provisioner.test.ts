@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, renameSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, STORAGE_CLASSES } from "@sagong/api";
+import { NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, STORAGE_CLASSES } from "@sagong/api";
 import type { Container } from "@sagong/api/gen/core-v1";
-import { LOCAL_PROVISIONER, localVolume, SELECTED_NODE } from "@sagong/api/types";
+import { LOCAL_PROVISIONER, localVolume, LOST_CLAIMS, SELECTED_NODE } from "@sagong/api/types";
 import {
   type AgentCluster,
   eventually,
@@ -179,6 +179,9 @@ async function writeAndDeleteClaim(name: string): Promise<string> {
 it("a claim that a restore has lost does not start empty beside its files", async () => {
   const name = await writeAndDeleteClaim("lost");
   await cluster.client.delete(PERSISTENT_VOLUMES, { name });
+  const published = async () =>
+    (await cluster.client.list(NODES)).items[0]?.metadata.annotations?.[LOST_CLAIMS];
+  await eventually(async () => expect(await published()).toBe("default/lost"));
   await cluster.restart();
   await runPodOnClaim("lost", "again", "cat data/file");
   const key = { namespace: "default", name: "lost" };
@@ -191,6 +194,7 @@ it("a claim that a restore has lost does not start empty beside its files", asyn
   renameSync(from, to);
   await waitForSuccess("again");
   expect(await cluster.log("again", "main")).toBe("kept\n");
+  await eventually(async () => expect(await published()).toBeUndefined());
 });
 
 it("a claim starts empty after its retained volume was released and deleted", async () => {

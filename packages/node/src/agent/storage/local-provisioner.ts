@@ -9,6 +9,7 @@
  * NV3 only folders with a path from `volumeFolder()` are created, used or removed, whatever an object says.
  * NV4 a folder is created only with its volume. A claim whose files are missing gets no pod.
  * NV5 a claim gets no new volume while this node has the files of a lost claim with the same name.
+ * The Node object lists such claims, so that the scheduler sends them to no other node.
  */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
@@ -35,6 +36,7 @@ import {
   isBoundTo,
   LOCAL_PROVISIONER,
   localVolume,
+  LOST_CLAIMS,
   nodeOfVolume,
   PROVISIONED_BY,
   SELECTED_NODE,
@@ -53,6 +55,9 @@ import { makeVolumeFolder, ownVolumeFolder, volumeFolder } from "./volume-folder
 
 /** Maximum attempts to bind a claim that others are changing. */
 const MAX_TRIES = 5;
+
+/** Time between two looks at the folders of lost claims, which a user may move or delete. */
+const LOST_CHECK_MS = 5_000;
 
 /** Ends when a user moves the files, which changes no object. */
 class LeftFilesError extends VolumeError {}
@@ -75,6 +80,7 @@ export class LocalProvisioner {
   readonly #volumes: Informer<PersistentVolume>;
   readonly #released: WorkQueue;
   readonly #waiting: WorkQueue;
+  readonly #lost: WorkQueue;
   readonly #closing = new AbortController();
 
   constructor(
@@ -90,6 +96,7 @@ export class LocalProvisioner {
     this.#released = new WorkQueue((name) => this.#remove(name), dependencies);
     this.claims = new Informer({ resource: PERSISTENT_VOLUME_CLAIMS }, dependencies);
     this.#waiting = new WorkQueue((key) => this.#provisionBeforeBinding(key), dependencies);
+    this.#lost = new WorkQueue(() => this.#publishLostClaims(), dependencies);
   }
 
   /** Starts removing released volumes, and creating the volumes that a scheduler is waiting for. */
@@ -98,18 +105,20 @@ export class LocalProvisioner {
       if (now && this.#isSelectedForNode(now)) this.#waiting.add(keyText(keyOf(now)));
     });
     this.claims.start();
-    this.#volumes.onChange((now) => {
+    this.#volumes.onChange((now, before) => {
+      if (!now && before && this.#isOwn(before)) this.#lost.add(this.#nodeName);
       if (!now || !this.#isOwn(now)) return;
       if (this.#shouldDelete(now)) this.#released.add(now.metadata.name);
       recordVolumeClaim(this.#dataDir, now);
     });
     this.#volumes.start();
+    void this.#volumes.synced().then(() => this.#lost.add(this.#nodeName));
   }
 
   async close(): Promise<void> {
     this.#closing.abort(new Error("closed"));
     await Promise.all([this.#volumes.close(), this.claims.close()]);
-    await Promise.all([this.#released.close(), this.#waiting.close()]);
+    await Promise.all([this.#released.close(), this.#waiting.close(), this.#lost.close()]);
   }
 
   /**
@@ -221,6 +230,18 @@ export class LocalProvisioner {
       if (!isApiError(error, "AlreadyExists")) throw error;
     }
     return name;
+  }
+
+  async #publishLostClaims(): Promise<void> {
+    const key = { name: this.#nodeName };
+    const lost = listFilledFolders(this.#dataDir).flatMap(({ name, claim }) =>
+      this.#volumes.get(name) ? [] : (claim ?? []),
+    );
+    if (lost.length > 0) this.#lost.addAfter(key.name, LOST_CHECK_MS);
+    const node = await this.#find(NODES, key);
+    if (!node || (node.metadata.annotations?.[LOST_CLAIMS] ?? "") === lost.join()) return;
+    const patch = { metadata: { annotations: { [LOST_CLAIMS]: lost.join() || null } } };
+    await this.#client.patch(NODES, key, patch, { type: "merge", signal: this.#closing.signal });
   }
 
   async #refuseBesideLeftFiles(claim: PersistentVolumeClaim, path: string): Promise<void> {

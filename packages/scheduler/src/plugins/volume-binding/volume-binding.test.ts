@@ -1,6 +1,11 @@
 import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
-import { LOCAL_PROVISIONER, NODES_WITHOUT_ROOM, SELECTED_NODE } from "@sagong/api/types";
+import {
+  LOCAL_PROVISIONER,
+  LOST_CLAIMS,
+  NODES_WITHOUT_ROOM,
+  SELECTED_NODE,
+} from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
 import { NO_STORAGE, type StorageView } from "../../framework/cluster-view.ts";
 import { clusterOf, nodeInfoOf, nodeOf, podInfo, podOf } from "../../testing/cluster-objects.ts";
@@ -9,7 +14,9 @@ import { volumeBinding } from "./volume-binding.ts";
 const POD = podInfo(
   podOf("p", { spec: { volumes: [{ name: "v", persistentVolumeClaim: { claimName: "data" } }] } }),
 );
-const NODES = ["a", "b"].map((name) => nodeInfoOf(nodeOf(name), []));
+const WITH_FILES = nodeOf("b");
+Object.assign(WITH_FILES.metadata, { annotations: { [LOST_CLAIMS]: "other/data,shop/data" } });
+const NODES = [nodeOf("a"), WITH_FILES].map((node) => nodeInfoOf(node, []));
 const ON_B: PersistentVolume = {
   metadata: { name: "on-b" },
   spec: {
@@ -82,6 +89,11 @@ describe("volumeBinding", () => {
       "on the node that is already selected for the claim",
       claim("standard", claimWithSelectedNode("a")),
       ["a"],
+    ],
+    [
+      "where the files of a lost claim with that name are",
+      claim("standard", { metadata: { namespace: "shop", name: "data" } }),
+      ["b"],
     ],
     ["where the driver may have capacity", claim("of-others", claimWithFullNodes("a,c")), ["b"]],
     [

@@ -7,6 +7,7 @@ import type { Node, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import {
   classNameOf,
   findVolume,
+  hasLostClaim,
   hasProvisioner,
   classAllowsNode,
   isAccessibleFromNode,
@@ -28,11 +29,12 @@ const VOLUME_GONE = refusal(
   "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)",
 );
 const NO_ROOM = refusal("node(s) did not have enough free storage");
+const FILES_ELSEWHERE = refusal("node(s) lack the files that the claim had before a restore");
 const NOTHING_TO_BIND = refusal("node(s) didn't find available persistent volumes to bind");
 
 export const volumeBinding: FilterPlugin = {
   name: "VolumeBinding",
-  helpedBy: ["node-added", "node-labels", "storage-changed"],
+  helpedBy: ["node-added", "node-labels", "node-removed", "storage-changed"],
   sign: ({ namespace, pod }) => JSON.stringify([namespace, volumeClaimNames(pod)]),
   helps: ({ namespace, pod }, { claim }) =>
     !claim ||
@@ -60,7 +62,15 @@ export const volumeBinding: FilterPlugin = {
   filter: ({ pod }, cluster) => {
     const claims = claimsOf(pod, cluster.storage);
     if (claims.length === 0) return undefined;
+    // On any other node, the claim would start empty.
+    const lost = claims.filter(
+      (claim) =>
+        !isBound(claim) &&
+        isProvisionedByNode(claim, cluster.storage) &&
+        cluster.nodes().some(({ node }) => hasLostClaim(node, claim.metadata)),
+    );
     return ({ node }) => {
+      if (lost.some((claim) => !hasLostClaim(node, claim.metadata))) return FILES_ELSEWHERE;
       for (const claim of claims) {
         const why = isBound(claim)
           ? checkBoundClaim(claim, { node, storage: cluster.storage })
