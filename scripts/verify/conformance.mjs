@@ -40,6 +40,7 @@ const HELP = `npm run conformance -- --binary FILE [flags]
   --workers N      number of parallel tests (default: three per processor)
   --results DIR    folder for the logs, the reports and pulled images (default .conformance)
   --json FILE      write the number of tests with each result, and the reasons of failures, to FILE
+  --without-apps   run the program without the packages apps, compose and addons
   --no-build       use the existing build
 
 Exit code 1 if a test failed for a reason that scripts/verify/conformance does not list, or hung.`;
@@ -55,6 +56,7 @@ const { flags } = readCommandLine(HELP, {
   workers: { type: "whole", default: 3 * availableParallelism() },
   results: { type: "string", default: `${root}.conformance` },
   json: { type: "string" },
+  "without-apps": { type: "boolean" },
   "no-build": { type: "boolean" },
 });
 if (flags.binary === undefined) exitWithUsageError("--binary: expected Kubernetes' e2e.test");
@@ -107,7 +109,8 @@ const stopped = new AbortController();
 setMaxListeners(workers + 1, stopped.signal);
 for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => stopped.abort());
 console.log("Starting a cluster with two nodes …");
-const cluster = await startCluster({ images, registryImages, folder, kubectl });
+const hasApps = !flags["without-apps"];
+const cluster = await startCluster({ images, registryImages, folder, kubectl, hasApps });
 /** @type {Map<string, import("./conformance/junit.mjs").TestResult>} */
 const results = new Map();
 try {

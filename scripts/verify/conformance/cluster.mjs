@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Machine } from "../../../test/support/machines.ts";
 import { retryUntil } from "../../../test/support/until.ts";
-import { SAGONG, startNodeMachine } from "./node-machine.mjs";
+import { SAGONG, startNodeMachine, WITHOUT_APPS } from "./node-machine.mjs";
 import { startRegistry } from "./registry.mjs";
 
 const FIRST = { name: "node-1", address: "10.10.0.1" };
@@ -34,10 +34,12 @@ const START_FLAGS = ["--members=1", "--network=pods", `--advertise-address=${FIR
  * @property {readonly string[]} registryImages images that a registry on each node has too
  * @property {string} folder folder for the nodes' logs
  * @property {string} kubectl
+ * @property {boolean} hasApps false: the nodes run without the add-ons
  */
 
 /** @param {ClusterSettings} settings @returns {Promise<ConformanceCluster>} */
-export async function startCluster({ images, registryImages, folder, kubectl }) {
+export async function startCluster({ images, registryImages, folder, kubectl, hasApps }) {
+  const sagong = hasApps ? SAGONG : WITHOUT_APPS;
   const site = mkdtempSync(`${tmpdir()}/sagong-conformance-`);
   const kubeconfig = join(site, "kubeconfig");
   const router = await Machine.open("router");
@@ -53,7 +55,7 @@ export async function startCluster({ images, registryImages, folder, kubectl }) 
   /** @param {typeof FIRST} node @param {readonly string[]} words */
   const startNode = async (node, words) => {
     const log = join(folder, `${node.name}.log`);
-    const settings = { ...node, router, routerAddress: ROUTER_ADDRESS, site, images, log };
+    const settings = { ...node, router, routerAddress: ROUTER_ADDRESS, site, images, log, sagong };
     const started = await startNodeMachine(settings, [...words, ...NODE_FLAGS]);
     nodes.push(started);
     await retryUntil(`${node.name} is ready; see ${log}`, START_MS, async () => {

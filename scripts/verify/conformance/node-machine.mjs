@@ -7,6 +7,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, mkdirSync, openSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { removeControlGroup, runOnHost } from "../../../test/deploy/support/test-server.ts";
 import { Machine } from "../../../test/support/machines.ts";
 import { root } from "../../lib/prepare.mjs";
@@ -21,6 +22,13 @@ const NODE_LIBRARIES = [join(process.execPath, "../../lib")].filter(
 
 /** The command that runs Sagong on such a machine. */
 export const SAGONG = [process.execPath, `${root}packages/cli/bin/sagong.mjs`];
+/** The same without apps, compose and addons. A bundle has no imports left to refuse, so the source runs. */
+export const WITHOUT_APPS = [
+  "env",
+  `NODE_OPTIONS=--import=${pathToFileURL(`${root}test/support/without-apps.mjs`).href}`,
+  process.execPath,
+  `${root}packages/cli/src/program.ts`,
+];
 
 /**
  * @typedef {object} NodeSettings
@@ -32,6 +40,7 @@ export const SAGONG = [process.execPath, `${root}packages/cli/bin/sagong.mjs`];
  * @property {string} images folder with the images that the node has from the start
  * @property {string} log file for the output of the command
  * @property {import("../soak/fast-clock.mjs").FastClock} [clock] default: the real one
+ * @property {readonly string[]} [sagong] default: `SAGONG`
  */
 
 /**
@@ -47,7 +56,7 @@ export const SAGONG = [process.execPath, `${root}packages/cli/bin/sagong.mjs`];
  * @returns {Promise<NodeMachine>}
  */
 export async function startNodeMachine(settings, words) {
-  const { name, address, router, routerAddress, site, clock } = settings;
+  const { name, address, router, routerAddress, site, clock, sagong = SAGONG } = settings;
   const folder = join(site, name);
   const group = `${basename(site)}-${name}`;
   if (!existsSync(folder)) await prepareDisk(folder, settings);
@@ -66,7 +75,7 @@ export async function startNodeMachine(settings, words) {
   const log = openSync(settings.log, "w");
   const child = spawn(
     program,
-    [...prefix, "sh", BOOT, ...(clock?.prefix ?? []), ...SAGONG, ...words],
+    [...prefix, "sh", BOOT, ...(clock?.prefix ?? []), ...sagong, ...words],
     {
       stdio: ["ignore", log, log],
       env: { ...process.env, NAME: name, BASE: "/", FOLDER: folder, GROUP: group, SHARED: shared },
