@@ -47,7 +47,7 @@ export {
   requestStop,
   signalProcess,
 } from "./platform/process-identity.ts";
-export { type LockHolder, readLockFile, takeLockFile } from "./platform/lock-file.ts";
+export { type LockHolder, readLockFile, takeLockFile, tryLockFile } from "./platform/lock-file.ts";
 export { openFilesMax, registerFileMetrics, registerProcessMetrics } from "./process-metrics.ts";
 // Requests to other machines
 export { CONNECT_OPTIONS, KEEP_ALIVE_OPTIONS } from "./outgoing/connect-options.ts";

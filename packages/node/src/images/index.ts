@@ -39,7 +39,7 @@ export {
 } from "./registry-client/registry-settings.ts";
 export { startRegistry } from "./registry/start-registry.ts";
 export { defaultStoreFolder, nodeStoreFolder } from "./store/default-folder.ts";
-export { withFolderLock } from "./store/folder-lock.ts";
+export { FileOwners } from "./store/file-owners.ts";
 export { type ContentHold, ImageStore, type OpenedImage } from "./store/image-store.ts";
 export type { NamedImage } from "./store/name-index.ts";
 export { encodeFileName } from "./tar/file-name.ts";

@@ -3,10 +3,10 @@
  * folder's lock cannot do that: it is free between a command's checks and the start of the
  * cluster's own process.
  */
-import { linkSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { delay, hasCode } from "@sagong/base";
-import { identifyProcess, isSameProcess, type ProcessIdentity } from "@sagong/base/real";
+import { delay } from "@sagong/base";
+import { tryLockFile } from "@sagong/base/real";
 import type { WaitDependencies } from "../step-dependencies.ts";
 import { makeDataDir } from "./claim-data-dir.ts";
 import { clusterProcess, LOCK } from "./data-dir-lock.ts";
@@ -37,38 +37,12 @@ export async function withStartTurn<T>(
     }
   };
   await makeDataDir(dataDir);
-  await waitUntil(() => tryTakeTurn(dataDir, path));
+  await waitUntil(() => tryLockFile(path) !== undefined);
   try {
     // `sagong start` takes no turn, and a cluster outlives a command that was killed in its turn.
     await waitUntil(() => clusterProcess(dataDir)?.isReady !== false);
     return await action();
   } finally {
     rmSync(path, { force: true });
-  }
-}
-
-/** Removes the turn of a dead process, so that the next try succeeds. */
-function tryTakeTurn(dataDir: string, path: string): boolean {
-  const own = join(dataDir, `${LOCK}.${process.pid}`);
-  writeFileSync(own, JSON.stringify(identifyProcess(process.pid)));
-  try {
-    linkSync(own, path);
-    return true;
-  } catch (error) {
-    if (!hasCode(error, "EEXIST")) throw error;
-    if (isAbandoned(path)) rmSync(path, { force: true });
-    return false;
-  } finally {
-    rmSync(own, { force: true });
-  }
-}
-
-function isAbandoned(path: string): boolean {
-  try {
-    return !isSameProcess(JSON.parse(readFileSync(path, "utf8")) as ProcessIdentity); // Written by this module.
-  } catch (error) {
-    if (hasCode(error, "ENOENT")) return false; // The turn has just ended.
-    if (error instanceof SyntaxError) return true; // A power failure has left an empty file.
-    throw error;
   }
 }

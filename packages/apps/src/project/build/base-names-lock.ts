@@ -4,7 +4,7 @@
  */
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { familiarName, ImageStore, withFolderLock } from "@sagong/node/images";
+import { familiarName, FileOwners, ImageStore } from "@sagong/node/images";
 import { digestOf } from "./build-inputs.ts";
 import type { BuildContext } from "./run-build.ts";
 import { fullName } from "./run-builder.ts";
@@ -62,6 +62,9 @@ export class BaseNamesLock {
       if (!isAnnounced) say(`Waiting for another command that builds ${familiarName(name)}`);
       isAnnounced = true;
     };
-    return withFolderLock(folder, clock, () => this.#withNames(rest, work), { ...WAIT, onBusy });
+    return new FileOwners(folder).withLock(clock, () => this.#withNames(rest, work), {
+      ...WAIT,
+      onBusy,
+    });
   }
 }

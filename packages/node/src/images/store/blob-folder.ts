@@ -13,7 +13,6 @@ import { type Digest, digestOf } from "../format/digest.ts";
 import { type Descriptor, MANIFEST_BYTES_MAX } from "../format/manifest.ts";
 import { ImageError } from "../image-error.ts";
 import { FileOwners } from "./file-owners.ts";
-import { withFolderLock } from "./folder-lock.ts";
 import { type ExpectedBlob, IncomingBlob } from "./incoming-blob.ts";
 
 export interface StoredBlob {
@@ -65,8 +64,7 @@ export class BlobFolder {
    * may already have chosen the blob by its old time.
    */
   readonly claim = async (digest: Digest): Promise<boolean> =>
-    existsSync(this.path(digest)) &&
-    withFolderLock(join(this.#dir, "holds"), this.#clock, () => this.touch(digest));
+    existsSync(this.path(digest)) && this.owners.withLock(this.#clock, () => this.touch(digest));
 
   /**
    * Reads a manifest or configuration. The digest is checked at each read. The calls are

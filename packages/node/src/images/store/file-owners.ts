@@ -11,8 +11,14 @@ import { closeSync, openSync } from "node:fs";
 import { lstat, readdir, rm } from "node:fs/promises";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
-import { hasCode } from "@sagong/base";
-import { identifyProcess, IS_LINUX, isSameProcess, type ProcessIdentity } from "@sagong/base/real";
+import { type Clock, delay, hasCode } from "@sagong/base";
+import {
+  identifyProcess,
+  IS_LINUX,
+  isSameProcess,
+  type ProcessIdentity,
+  tryLockFile,
+} from "@sagong/base/real";
 import { ifExists } from "../../if-exists.ts";
 
 export interface FileOwner {
@@ -27,6 +33,15 @@ export interface OwnerRecord extends Partial<ProcessIdentity> {
   readonly owner?: string;
 }
 
+export interface LockWait {
+  readonly pollMs: number;
+  readonly limitMs: number;
+  /** Called each time that the lock is found taken. May throw to end the wait. */
+  readonly onBusy?: () => void;
+}
+
+/** Most locks are held while an index is changed or unused files are removed. */
+const SHORT_WAIT: LockWait = { pollMs: 5, limitMs: 60_000 };
 const SOCKET = "owner.";
 const RANDOM_MAX = 2 ** 48 - 1;
 /** A new socket refuses connections until it listens, so young sockets are never removed. */
@@ -53,6 +68,39 @@ export class FileOwners {
         if (ownIds.delete(id)) closeSocket?.();
       },
     };
+  }
+
+  /** Runs `action` with the folder's lock. Rejects if another process holds it for too long. */
+  async withLock<T>(
+    clock: Clock,
+    action: () => Promise<T>,
+    wait: LockWait = SHORT_WAIT,
+  ): Promise<T> {
+    using cleanUp = new DisposableStack();
+    const { id } = cleanUp.adopt(await this.open(), (owner) => owner.close());
+    const untilMs = clock.monotonicMs() + wait.limitMs;
+    // A probe is asynchronous, so a holder counts as alive until the next try.
+    const dead = new Set<string | undefined>();
+    let holder: OwnerRecord = {};
+    const isAlive = (found: OwnerRecord): boolean => {
+      holder = found;
+      return !dead.has(found.owner);
+    };
+    for (;;) {
+      const release = tryLockFile(join(this.#dir, "lock"), { id, fields: { owner: id }, isAlive });
+      if (release) {
+        cleanUp.defer(release);
+        return await action();
+      }
+      if (await this.isAlive(holder)) wait.onBusy?.();
+      else dead.add(holder.owner);
+      if (clock.monotonicMs() > untilMs) {
+        throw new Error(
+          `${this.#dir} has been in use by process ${holder.pid} for ${wait.limitMs / 1_000} s`,
+        );
+      }
+      await delay(clock, wait.pollMs);
+    }
   }
 
   /** An owner without a socket is judged by its process. */

@@ -15,7 +15,7 @@ import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { OCI_MANIFEST } from "../format/manifest.ts";
-import { withFolderLock } from "./folder-lock.ts";
+import { FileOwners } from "./file-owners.ts";
 import { ImageStore } from "./image-store.ts";
 
 const clock = realClock();
@@ -95,15 +95,14 @@ describe("ImageStore", () => {
     const hold = await other.createHold();
     onTestFinished(() => hold.release());
     const remove = store.blobs.remove.bind(store.blobs);
+    const probes = vi.spyOn(other.blobs.owners, "isAlive");
     let stored: Promise<string> | undefined;
     vi.spyOn(store.blobs, "remove").mockImplementation(async (digest) => {
       stored ??= other.blobs.put(Buffer.from("base"));
       // The writer ends, or waits for the lock.
-      const listLockers = () =>
-        readdirSync(join(dir, "holds")).filter((one) => one.startsWith("lock."));
       let hasEnded = false;
       void stored.then(() => (hasEnded = true));
-      await vi.waitUntil(() => hasEnded || listLockers().length > 1, { timeout: 20_000 });
+      await vi.waitUntil(() => hasEnded || probes.mock.calls.length > 0, { timeout: 20_000 });
       await remove(digest);
     });
     await store.collectGarbage();
@@ -129,24 +128,22 @@ describe("ImageStore", () => {
     const all = Array.from({ length: 20 }, (_, at) => `name-${at}`);
     await Promise.all(all.map((name, at) => (at % 2 ? store : other).name([name], target)));
     expect(await listImageNames()).toEqual(all.toSorted());
-    expect(readdirSync(join(dir, "holds")).filter((file) => file.startsWith("lock"))).toHaveLength(
-      1,
-    );
+    expect(readdirSync(join(dir, "holds")).filter((file) => file.startsWith("lock"))).toEqual([]);
   });
 });
 
-it("withFolderLock() takes over the lock of a killed process", async () => {
+it("FileOwners.withLock() takes over the lock of a killed process", async () => {
   const holder = spawn("sleep", ["60"]);
   await once(holder, "spawn");
   const { identifyProcess } = await import("@sagong/base/real");
-  writeFileSync(join(dir, "lock-3"), JSON.stringify(identifyProcess(holder.pid ?? 0)));
+  writeFileSync(join(dir, "lock"), JSON.stringify(identifyProcess(holder.pid ?? 0)));
   let isTaken = false;
-  const taken = withFolderLock(dir, clock, async () => {
+  const taken = new FileOwners(dir).withLock(clock, async () => {
     isTaken = true;
-    return Promise.resolve(readdirSync(dir).filter((file) => file.startsWith("lock-")));
+    return Promise.resolve(readdirSync(dir).filter((file) => file.startsWith("lock")));
   });
   await new Promise((resolve) => clock.schedule(30, () => resolve(undefined)));
   expect(isTaken).toBe(false);
   holder.kill("SIGKILL");
-  expect(await taken).toEqual(["lock-4"]);
+  expect(await taken).toEqual(["lock"]);
 });

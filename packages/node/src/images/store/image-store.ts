@@ -23,7 +23,6 @@ import { choosePlatform, type Platform } from "../format/platform.ts";
 import { ImageError } from "../image-error.ts";
 import { BlobFolder } from "./blob-folder.ts";
 import { formatOwnerRecord, type OwnerRecord } from "./file-owners.ts";
-import { withFolderLock } from "./folder-lock.ts";
 import { type NamedImage, readIndex, writeIndex } from "./name-index.ts";
 
 /** Protects content from removal while an image is being stored. */
@@ -234,7 +233,7 @@ export class ImageStore {
   }
 
   #withLock<T>(action: () => Promise<T>): Promise<T> {
-    return withFolderLock(join(this.dir, "holds"), this.#clock, action);
+    return this.blobs.owners.withLock(this.#clock, action);
   }
 
   /**

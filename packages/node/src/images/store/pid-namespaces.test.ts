@@ -46,7 +46,7 @@ describe.runIf(process.platform === "linux")("a store that several PID namespace
       Promise.all(names.map((name, at) => (at % 2 ? one : other).name([name], target))),
     );
     expect((await one.list()).map(({ name }) => name).toSorted()).toEqual(names);
-    expect(readdirSync(join(dir, "holds"))).toEqual(["lock-10"]);
+    expect(readdirSync(join(dir, "holds"))).toEqual([]);
   });
 
   it("keeps the content that a process in another namespace holds", async () => {
@@ -74,9 +74,9 @@ describe.runIf(process.platform === "linux")("a store that several PID namespace
     const script = `require("net").createServer().listen("owner.${id}", () => process.kill(process.pid, "SIGKILL"))`;
     spawnSync(process.execPath, ["-e", script], { cwd: holds });
     utimesSync(join(holds, `owner.${id}`), 0, 0);
-    for (const name of ["lock-1", id, `lock.${id}`])
+    for (const name of ["lock", id, `lock.${id}`])
       writeFileSync(join(holds, name), JSON.stringify({ owner: id }));
     await store.collectGarbage();
-    expect(readdirSync(holds)).toEqual(["lock-2"]);
+    expect(readdirSync(holds)).toEqual([]);
   });
 });
