@@ -80,7 +80,6 @@ export { websiteRefusal } from "./website-refusal.ts";
 // Disk space
 export { type DiskReserve, bytesNeededToResume, reserveBytesOf } from "./disk-reserve.ts";
 // Decoding of text files
-export { decodeText } from "./decode-text.ts";
 // Maps for short-lived entries
 export { HighChurnMap } from "./busy-map.ts";
 // Future values without a microtask

@@ -2,7 +2,6 @@
  * Runs a commander program as a function. It neither prints directly nor ends the process, so that
  * every command is `(args, io) => exit code`.
  */
-import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { errorText, LOG_LEVELS, parseDurationMs, parsePeriodMs } from "@sagong/base";
 import {
@@ -14,6 +13,7 @@ import {
   printError,
   styleOf,
 } from "@sagong/base/terminal";
+import { readAsciiFile } from "@sagong/base/text-file";
 import { DEFAULT_TRANSPORT, TRANSPORTS } from "@sagong/rpc";
 import {
   type AddHelpTextContext,
@@ -171,7 +171,7 @@ export function parseDurationFlag(text: string): number {
 export function readPemFile(path: string): string {
   let text: string;
   try {
-    text = readFileSync(path, "utf8");
+    text = readAsciiFile(path);
   } catch (error) {
     throw new InvalidArgumentError(`Cannot read it: ${errorText(error)}.`);
   }

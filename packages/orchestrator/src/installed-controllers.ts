@@ -2,7 +2,6 @@
  * Runs controllers in a test. Their kinds and permissions are installed as in production. The
  * controllers run in this process with those permissions.
  */
-import { readFileSync } from "node:fs";
 import { NAMESPACES } from "@sagong/api";
 import { type Clock, createLogger, delay, seededRandom, silentLogger } from "@sagong/base";
 import { randomSeed } from "@sagong/base/real";
@@ -72,7 +71,6 @@ export class InstalledControllers {
     const config = loadKubeconfig({
       path,
       context: KUBECONFIG_CONTEXT,
-      readFile: (file) => readFileSync(file, "utf8"),
     });
     const impersonated = {
       name: `system:serviceaccount:${ACCOUNT}:${ACCOUNT}`,

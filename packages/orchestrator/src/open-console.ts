@@ -1,5 +1,4 @@
 /** The web console of a cluster in this process. Loaded when a program asks for it. */
-import { readFileSync } from "node:fs";
 import type { Clock } from "@sagong/base";
 import { ApiCalls, discover } from "@sagong/client/objects";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
@@ -28,7 +27,6 @@ export async function openConsole(
   const config = loadKubeconfig({
     path: layout.kubeconfig,
     context: KUBECONFIG_CONTEXT,
-    readFile: (file) => readFileSync(file, "utf8"),
   });
   const connection = new RestConnection(config);
   const closing = new AbortController();

@@ -2,10 +2,10 @@
  * Reads kube-apiserver's `--admission-control-config-file`. The file is an AdmissionConfiguration,
  * which holds each plug-in's configuration inline or as a file name.
  */
-import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { parseKubernetesYaml } from "@sagong/api/codec";
 import { errorText } from "@sagong/base";
+import { readTextFile } from "@sagong/base/text-file";
 import type { ApiServerAddOns } from "./add-ons.ts";
 import { pluginTable } from "./plugin-table.ts";
 import { AdmissionSettingsError } from "./settings-error.ts";
@@ -43,7 +43,7 @@ export function readAdmissionFile(
 
 function readYamlFile(path: string): unknown {
   try {
-    return parseKubernetesYaml(readFileSync(path, "utf8"));
+    return parseKubernetesYaml(readTextFile(path));
   } catch (error) {
     throw new AdmissionSettingsError(`${path}: ${errorText(error)}`);
   }

@@ -2,7 +2,7 @@
  * Reads webhooks and policies from the `staticManifestsDir` of their plug-ins (KEP-5793). These
  * objects apply from the first request on, so they must not depend on stored objects.
  */
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
 import { type KubeObject, type Resource, type Stored } from "@sagong/api";
 import {
@@ -19,6 +19,7 @@ import {
 import type { Schema } from "@sagong/api/schema";
 import { FieldErrors } from "@sagong/api/validation";
 import { errorText, isRecord, type Logger } from "@sagong/base";
+import { readTextFile } from "@sagong/base/text-file";
 import { applyDefaults, fromStored, toStored } from "../storage/stored-form.ts";
 import type { AdmissionSettings } from "./admission-settings.ts";
 import type { Binding, Policy } from "./policies/policy-list.ts";
@@ -74,7 +75,7 @@ async function readFolder(dir: unknown) {
     .map((name) => join(dir, name));
   return paths
     .toSorted()
-    .flatMap((path) => parseManifests(readFileSync(path, "utf8"), path))
+    .flatMap((path) => parseManifests(readTextFile(path), path))
     .map((one) => {
       if (one instanceof Error) throw one;
       return one;

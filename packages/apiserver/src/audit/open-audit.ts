@@ -1,6 +1,6 @@
 /** Opens the audit log according to the server's settings. */
-import { readFileSync } from "node:fs";
 import { type Clock, errorText, type Logger, type MetricsRegistry } from "@sagong/base";
+import { readTextFile } from "@sagong/base/text-file";
 import { AuditFile, type AuditFileSettings } from "./audit-file.ts";
 import { AuditPolicy, AuditSettingsError } from "./audit-policy.ts";
 import { AuditTrail } from "./audit-trail.ts";
@@ -16,7 +16,7 @@ export interface AuditSettings {
 /** Throws `AuditSettingsError`, with the file's name. */
 export function readAuditPolicy(path: string): AuditPolicy {
   try {
-    return AuditPolicy.parse(readFileSync(path, "utf8"));
+    return AuditPolicy.parse(readTextFile(path));
   } catch (error) {
     throw new AuditSettingsError(`${path}: ${errorText(error)}`);
   }

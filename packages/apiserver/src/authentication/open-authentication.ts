@@ -1,7 +1,7 @@
 /** Creates the authenticators from the server's options, in the order of kube-apiserver. */
 import { createPrivateKey } from "node:crypto";
-import { readFileSync } from "node:fs";
 import type { Clock, Logger } from "@sagong/base";
+import { readTextFile } from "@sagong/base/text-file";
 import type { ObjectClient } from "@sagong/client";
 import { CertificateAuthorities, openServiceAccountKey, publicKeysIn } from "@sagong/client/pki";
 import { reloadFile } from "../settings/reload-file.ts";
@@ -102,7 +102,7 @@ export async function openAuthentication(
     file === undefined
       ? () => {}
       : reloadFile(
-          { file, text: readFileSync(file, "utf8"), what: "authentication configuration" },
+          { file, text: readTextFile(file), what: "authentication configuration" },
           () => void (configured = openConfigured()),
           { clock, logger },
         );

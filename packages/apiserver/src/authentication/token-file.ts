@@ -3,8 +3,8 @@
  * The file is read when the server starts (apiserver, pkg/authentication/token/tokenfile).
  */
 import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
 import type { User } from "@sagong/api";
+import { readTextFile } from "@sagong/base/text-file";
 import type { ApiTokens } from "./api-tokens.ts";
 
 /** A field and its end: a comma, a newline, or the end of the text. */
@@ -22,7 +22,7 @@ export class TokenFile implements ApiTokens {
   static open(path: string, { say }: { readonly say: (warning: string) => void }): TokenFile {
     const users = new Map<string, User>();
     const where = `in token file '${path}', record number`;
-    for (const [at, record] of parseCsv(readFileSync(path, "utf8")).entries()) {
+    for (const [at, record] of parseCsv(readTextFile(path)).entries()) {
       const [token, name, uid, groups] = record;
       if (token === undefined || name === undefined || uid === undefined) {
         const columns = "at least 3 columns (token, user name, user uid)";

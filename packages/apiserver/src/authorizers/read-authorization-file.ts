@@ -2,10 +2,10 @@
  * Reads the file of `--authorization-config`, an AuthorizationConfiguration, with the error texts
  * of kube-apiserver.
  */
-import { readFileSync } from "node:fs";
 import { parseKubernetesYaml } from "@sagong/api/codec";
 import { FieldErrors } from "@sagong/api/validation";
 import { errorText, parseDurationMs } from "@sagong/base";
+import { readTextFile } from "@sagong/base/text-file";
 import { loadKubeconfig } from "@sagong/client/rest";
 import { checkShape, type Shape } from "../settings/check-shape.ts";
 import {
@@ -64,7 +64,7 @@ const MAX_TIMEOUT_MS = 30_000;
 /** Throws `AuthorizationSettingsError` with the file's name and all errors. */
 export function readAuthorizationFile(path: string): readonly AuthorizerSettings[] {
   try {
-    const value: unknown = parseKubernetesYaml(readFileSync(path, "utf8"));
+    const value: unknown = parseKubernetesYaml(readTextFile(path));
     const { kind, apiVersion, authorizers } = Object(value) as Readonly<Record<string, unknown>>;
     if (kind !== "AuthorizationConfiguration" || !VERSIONS.includes(String(apiVersion)))
       throw new Error(`expected kind AuthorizationConfiguration of ${VERSIONS.join(", ")}`);
@@ -148,7 +148,7 @@ function readWebhook(
     errors.notSupported(`${place}.type`, type, ["KubeConfigFile"]);
   else if (path === "") errors.required(`${place}.kubeConfigFile`);
   else {
-    const server = loadKubeconfig({ path, readFile: (file) => readFileSync(file, "utf8") });
+    const server = loadKubeconfig({ path });
     return {
       server,
       version,

@@ -1,6 +1,6 @@
 /** Watches the file of `--authorization-config`, and replaces the authorizers when it changes. */
-import { readFileSync } from "node:fs";
 import type { Clock, Logger } from "@sagong/base";
+import { readTextFile } from "@sagong/base/text-file";
 import { reloadFile } from "../settings/reload-file.ts";
 import { AuthorizationSettingsError, type AuthorizerSettings } from "./authorizer-settings.ts";
 import { type OpenedAuthorizer, openAuthorizers } from "./open-authorizers.ts";
@@ -21,7 +21,7 @@ export function reloadAuthorizationFile(
 ): () => void {
   const required = first.flatMap(({ type }) => (type === "Webhook" ? [] : [type]));
   return reloadFile(
-    { file, text: readFileSync(file, "utf8"), what: "authorization configuration" },
+    { file, text: readTextFile(file), what: "authorization configuration" },
     async () => {
       const settings = readAuthorizationFile(file);
       // Like kube-apiserver, refuses to remove these types, because nodes and components would lose their access.

@@ -4,6 +4,7 @@
  */
 import { readFile } from "node:fs/promises";
 import { type Clock, errorText, type Logger } from "@sagong/base";
+import { decodeText } from "@sagong/base/text-file";
 
 export interface ReloadedFile {
   readonly file: string;
@@ -35,7 +36,7 @@ export function reloadFile(
   let reported = "";
   const look = async (): Promise<void> => {
     try {
-      const latest = await readFile(file, "utf8");
+      const latest = decodeText(await readFile(file), file);
       if (latest === known) return;
       known = latest;
       await apply(latest);

@@ -1,11 +1,10 @@
 /** Reads the files that an imported file refers to, from this machine's disk. */
-import { isUtf8 } from "node:buffer";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { errorText } from "@sagong/base";
 import { homeFolder, IS_LINUX } from "@sagong/base/real";
 import { CREDENTIAL_FOLDERS } from "@sagong/base/terminal";
-import { decodeManifest, ObjectError } from "@sagong/client/objects";
+import { decodeText } from "@sagong/base/text-file";
 import { ImportError, parseSourceDocuments, type SourceFiles } from "@sagong/compose";
 
 /** Maximum size of a source file. Larger files are not written by people. */
@@ -26,19 +25,14 @@ export function diskFiles(stdin: Uint8Array | undefined): SourceFiles {
       throw new ImportError(`cannot read ${path}: ${errorText(error)}`);
     }
   };
-  const decode = (bytes: Uint8Array, path: string): string => {
-    try {
-      return decodeManifest(bytes, path);
-    } catch (error) {
-      throw error instanceof ObjectError ? new ImportError(error.message) : error;
-    }
-  };
   return {
     resolve: (folder, path) =>
       /^~(?:$|[\\/])/.test(path) ? join(homeFolder(), path.slice(1)) : resolve(folder, path),
     folderOf: (path) => resolve(path === STDIN ? "." : dirname(path)),
-    text: (path) => decode(withReadableComments(read(path)), path),
-    documents: (path) => parseSourceDocuments(decode(read(path), path), path),
+    // Compose accepts env files whose comment lines have another encoding, such as Windows-1252.
+    text: (path) => decodeText(read(path), path, { ErrorType: ImportError, skipsComments: true }),
+    documents: (path) =>
+      parseSourceDocuments(decodeText(read(path), path, { ErrorType: ImportError }), path),
     kindOf: (path) => {
       const found = statSync(path, { throwIfNoEntry: false });
       if (!found) return undefined;
@@ -52,14 +46,6 @@ export function diskFiles(stdin: Uint8Array | undefined): SourceFiles {
         .toSorted(),
     bytes: (path) => (statSync(path).size > MAX_DATA_BYTES ? undefined : readFileSync(path)),
   };
-}
-
-/** Compose accepts env files whose comment lines have another encoding, such as Windows-1252. */
-function withReadableComments(bytes: Uint8Array): Uint8Array {
-  if (isUtf8(bytes) || bytes.includes(0)) return bytes;
-  const text = Buffer.from(bytes).toString("latin1");
-  const replaced = text.replaceAll(/^[ \t]*#.*/gm, (line) => line.replaceAll(/[^\t -~]/g, "?"));
-  return Buffer.from(replaced, "latin1");
 }
 
 /** Name of standard input, on the command line and in messages. */

@@ -1,7 +1,8 @@
 /** Recognizes the files of an app by a quick look, without reading the app. */
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, extname, join, resolve } from "node:path";
 import { CLUSTER_FOLDER } from "@sagong/base/terminal";
+import { readAsciiFile } from "@sagong/base/text-file";
 import { COMPOSE_NAMES } from "@sagong/compose";
 
 const RENDERED_FILE = /^(?:kustomization\.ya?ml|Kustomization|Chart\.yaml)$/;
@@ -36,5 +37,5 @@ function findComposeFolder(folder: string): string | undefined {
 
 function isManifest(path: string): boolean {
   const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
-  return isFile && /\bapiVersion"?\s*:/.test(readFileSync(path, "utf8"));
+  return isFile && /\bapiVersion"?\s*:/.test(readAsciiFile(path));
 }

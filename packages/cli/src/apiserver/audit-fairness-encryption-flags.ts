@@ -2,7 +2,6 @@
  * Flags of `sagong apiserver` for audit logs, fair queuing and encryption at rest. Names, defaults
  * and errors match kube-apiserver.
  */
-import { readFileSync } from "node:fs";
 import { type AuditSettings, readAuditPolicy } from "@sagong/apiserver";
 import type { EncryptionSettings } from "@sagong/apiserver/storage";
 import { loadKubeconfig } from "@sagong/client/rest";
@@ -78,10 +77,7 @@ export function addServerPolicyFlags(program: Program): Program {
     .option(
       "--audit-webhook-config-file <file>",
       "kubeconfig file for the webhook that receives audit events",
-      (path) =>
-        readFlagValue(() =>
-          loadKubeconfig({ path, readFile: (file) => readFileSync(file, "utf8") }),
-        ),
+      (path) => readFlagValue(() => loadKubeconfig({ path })),
     )
     .option(
       "--audit-webhook-batch-buffer-size <events>",

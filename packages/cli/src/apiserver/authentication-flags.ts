@@ -1,5 +1,4 @@
 /** Authentication flags of `sagong apiserver`, with the names, defaults and errors of kube-apiserver. */
-import { readFileSync } from "node:fs";
 import {
   type AuthenticationOptions,
   type JwtAuthenticator,
@@ -319,7 +318,7 @@ function webhookOf(flags: Flags): AuthenticationOptions["webhook"] {
   if (path === undefined) return undefined;
   try {
     return {
-      server: loadKubeconfig({ path, readFile: (file) => readFileSync(file, "utf8") }),
+      server: loadKubeconfig({ path }),
       version: flags.authenticationTokenWebhookVersion,
       cacheTtlMs: flags.authenticationTokenWebhookCacheTtl,
     };

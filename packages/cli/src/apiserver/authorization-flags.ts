@@ -1,5 +1,4 @@
 /** Authorization flags of `sagong apiserver`, with the names and errors of kube-apiserver. */
-import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import {
   AUTHORIZATION_MODES,
@@ -44,10 +43,7 @@ export function addAuthorizationFlags(program: Program): Program {
     .option(
       `${WEBHOOK}-config-file <file>`,
       "kubeconfig file for the authorization webhook",
-      (path) =>
-        readFlagValue(() =>
-          loadKubeconfig({ path, readFile: (file) => readFileSync(file, "utf8") }),
-        ),
+      (path) => readFlagValue(() => loadKubeconfig({ path })),
     )
     .addOption(
       new Option(

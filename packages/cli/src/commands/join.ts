@@ -1,5 +1,5 @@
 /** `sagong join`: adds this machine to a cluster on other machines, until Ctrl-C. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { errorText, hasCode, type LogLevel } from "@sagong/base";
 import {
@@ -9,6 +9,7 @@ import {
   type Io,
   printError,
 } from "@sagong/base/terminal";
+import { readTextFile } from "@sagong/base/text-file";
 import { requireWireguard } from "@sagong/node";
 import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
 import { ClusterError, readMachineRecord } from "@sagong/orchestrator/parts";
@@ -176,7 +177,7 @@ function declareFlags(io: Io): Program {
 function withTokenFromFile(flags: Flags, io: Io): Flags | undefined {
   if (flags.tokenFile === undefined) return flags;
   try {
-    return { ...flags, token: readFileSync(flags.tokenFile, "utf8").trim() };
+    return { ...flags, token: readTextFile(flags.tokenFile).trim() };
   } catch (error) {
     if (hasCode(error, "ENOENT") && isMachineFolder(folderOf(flags))) return flags;
     printError(io, `sagong join: --token-file: expected a file with a token: ${errorText(error)}`);

@@ -1,9 +1,10 @@
 /** Completes the words that only a cluster or a kubeconfig knows: kinds, names, containers and contexts. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { qualifiedResource } from "@sagong/api";
 import type { PodSpec } from "@sagong/api/gen/core-v1";
 import { isRecord } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
+import { readTextFile } from "@sagong/base/text-file";
 import { keyIn, type ServerResource } from "@sagong/client/objects";
 import { findKubeconfig, kubeconfigPaths, RestConnection } from "@sagong/client/rest";
 import { openSession, type Session } from "@sagong/client/session";
@@ -127,7 +128,7 @@ function readContexts(place: Place, io: Io): readonly string[] {
   return kubeconfigPaths({ kubeconfig: typedKubeconfig(place, io), env: io.env })
     .filter((path) => existsSync(path))
     .flatMap((path) => {
-      const file: unknown = parse(readFileSync(path, "utf8"), { logLevel: "error" });
+      const file: unknown = parse(readTextFile(path), { logLevel: "error" });
       const contexts = isRecord(file) && Array.isArray(file["contexts"]) ? file["contexts"] : [];
       return contexts.filter(isRecord).map(({ name }) => String(name));
     });

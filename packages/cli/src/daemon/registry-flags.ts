@@ -2,6 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { errorText } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
+import { decodeText } from "@sagong/base/text-file";
 import {
   type DockerConfig,
   ImageError,
@@ -51,7 +52,8 @@ export async function registryAccess(
   io: Io,
 ): Promise<{ readonly settings: RegistrySettings; readonly credentials: readonly DockerConfig[] }> {
   const given: DockerConfig[] = [];
-  for (const file of authFile) given.push(parseDockerConfig(await readFile(file, "utf8"), file));
+  for (const file of authFile)
+    given.push(parseDockerConfig(decodeText(await readFile(file), file), file));
   return {
     settings: registrySettings(flags),
     credentials: [...given, await readDockerConfig(io.env)],

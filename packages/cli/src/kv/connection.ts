@@ -1,6 +1,7 @@
 /** Converts connection flags to client options: certificates, user and timeouts. */
 import { readFile } from "node:fs/promises";
 import { errorText, parseDurationMs } from "@sagong/base";
+import { decodeText } from "@sagong/base/text-file";
 import type { Credentials, EtcdClientOptions } from "@sagong/kv/client";
 import type { GlobalFlags } from "./global-flags.ts";
 import { KV_EXIT, KvError, refuseArguments } from "./kv-error.ts";
@@ -97,7 +98,7 @@ function endpointUrl(
 
 async function readText(flag: string, path: string): Promise<string> {
   try {
-    return await readFile(path, "utf8");
+    return decodeText(await readFile(path), path);
   } catch (error) {
     throw new KvError(KV_EXIT.failure, `cannot read ${flag}: ${errorText(error)}`);
   }

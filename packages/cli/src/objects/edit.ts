@@ -1,6 +1,7 @@
 /** `sagong edit`: opens objects in an editor, and sends the changes as a patch. */
+import { readTextFile } from "@sagong/base/text-file";
 import type { FoundObject } from "./output/print-objects.ts";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isApiError, type KubeObject } from "@sagong/api";
@@ -84,7 +85,9 @@ async function edit(
     do {
       await writeFile(file, withComments(text, failures), { mode: 0o600 });
       await runEditor(io, file);
-      const edited = withoutComments(await readFile(file, "utf8"));
+      isKept = true; // The user's changes stay if they cannot be decoded.
+      const edited = withoutComments(readTextFile(file, { ErrorType: CommandError }));
+      isKept = false;
       if (edited === text && failures.length > 0) {
         // The user's changes must not be lost.
         isKept = true;

@@ -1,6 +1,6 @@
 /** `sagong types`: writes the TypeScript types of custom resources. */
-import { readFileSync } from "node:fs";
 import type { Io } from "@sagong/base/terminal";
+import { readTextFile } from "@sagong/base/text-file";
 import { parseManifests } from "@sagong/client/objects";
 import { writeTypes } from "@sagong/operator/parts";
 import { createProgram, parseArguments, runAndReportFailure } from "../command-line.ts";
@@ -29,7 +29,7 @@ export async function typesCommand(args: readonly string[], io: Io): Promise<num
 }
 
 function definitionsOf(file: string): Parameters<typeof writeTypes>[0] {
-  return parseManifests(readFileSync(file, "utf8"), file).flatMap((manifest) => {
+  return parseManifests(readTextFile(file), file).flatMap((manifest) => {
     if (manifest instanceof Error) throw manifest;
     const { object } = manifest;
     return object.kind === "CustomResourceDefinition" ? [object as never] : []; // The kind says its type.

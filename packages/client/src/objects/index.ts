@@ -9,7 +9,6 @@ export {
 } from "./apply-manifest.ts";
 export { applyAtomically, type ApplyTogetherOptions } from "./apply-together.ts";
 export { type Deadline, startDeadline, TimeoutError } from "./deadline.ts";
-export { decodeManifest } from "./decode-manifest.ts";
 export { defaultContainer } from "./default-container.ts";
 export { findDeletedPod, findDeletedPodsOf } from "./deleted-pods.ts";
 export {

@@ -2,9 +2,10 @@
  * Writes kubeconfigs with embedded certificates. Only Sagong edits the components' kubeconfigs.
  * Users may add their own namespace, contexts and users to the admin's kubeconfig.
  */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { renamePathSync, replaceFile } from "@sagong/base/real";
 import { errorText } from "@sagong/base";
+import { readTextFile } from "@sagong/base/text-file";
 import { parseYamlFile } from "@sagong/base/yaml";
 import { type Document, isMap, isSeq, stringify, type YAMLMap } from "yaml";
 import { OBJECTS_EXTENSION, SSH_EXTENSION } from "../rest/kubeconfig.ts";
@@ -54,7 +55,7 @@ export function renewKubeconfig(
   if (!existsSync(path)) return writeKubeconfig(path, file);
   let text: string;
   try {
-    text = updateKubeconfigText(readFileSync(path, "utf8"), file);
+    text = updateKubeconfigText(readTextFile(path), file);
   } catch (error) {
     const aside = `${path}.damaged`;
     renamePathSync(path, aside);

@@ -7,10 +7,11 @@ import { accessSync, existsSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { errorText, hasCode } from "@sagong/base";
 import { createProxySelector, type Environment, kubeconfigHomes } from "@sagong/base/real";
+import { readTextFile } from "@sagong/base/text-file";
 import { checkConflicts, chooseContext, type ChosenContext, usesTls } from "./choose-context.ts";
 import { execConfigOf } from "./exec-config.ts";
 import { inClusterConfig } from "./in-cluster-config.ts";
-import { type Kubeconfig, loadKubeconfig, readTextFile, resolveContext } from "./kubeconfig.ts";
+import { type Kubeconfig, loadKubeconfig, resolveContext } from "./kubeconfig.ts";
 import { KubeconfigError, type MergedKubeconfig, mergeKubeconfigs } from "./merge-kubeconfigs.ts";
 
 export interface KubeconfigChoice {

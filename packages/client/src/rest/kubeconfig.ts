@@ -2,11 +2,11 @@
  * Reads the parts of a kubeconfig that a connection needs. Pure except for `readFile`. Relative
  * paths in a file refer to that file's folder.
  */
-import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { User } from "@sagong/api";
 import { errorText, isRecord } from "@sagong/base";
 import { parseProxyUrl } from "@sagong/base/real";
+import { readTextFile } from "@sagong/base/text-file";
 import { chooseContext, type ChosenContext, extensionOf, usesTls } from "./choose-context.ts";
 import type { ExecConfig } from "./exec-config.ts";
 import { type Entry, kubeconfigError, mergeKubeconfigs } from "./merge-kubeconfigs.ts";
@@ -90,10 +90,6 @@ export function loadKubeconfig(source: KubeconfigSource): Kubeconfig {
       `user of context "${name}" signs in by exec: expected a client certificate or a token`,
     );
   return resolveContext(chosen, readFile);
-}
-
-export function readTextFile(path: string): string {
-  return readFileSync(path, "utf8");
 }
 
 /** Resolves everything but `exec`. Throws `KubeconfigError`. */

@@ -7,7 +7,7 @@ import { extname, join } from "node:path";
 import { errorText } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import { DEPLOY_FOLDER, type Io } from "@sagong/base/terminal";
-import { decodeManifest } from "../objects/decode-manifest.ts";
+import { decodeText } from "@sagong/base/text-file";
 import { type ManifestTarget, manifestTarget } from "../objects/manifest-target.ts";
 import { ObjectError } from "../objects/object-error.ts";
 import { type Manifest, parseManifests } from "../objects/parse-manifests.ts";
@@ -63,7 +63,8 @@ export async function readManifests(
         path === undefined
           ? await readStream(io.stdin, MAX_FILE_BYTES, () => tooLargeError("STDIN"))
           : readFile(path);
-      for (const parsed of parseManifests(decodeManifest(bytes, source), source)) {
+      const text = decodeText(bytes, source, { ErrorType: ObjectError });
+      for (const parsed of parseManifests(text, source)) {
         if (parsed instanceof ObjectError) errors.push(parsed);
         else manifests.push(parsed);
       }

@@ -38,7 +38,12 @@ describe("parseDotenv()", () => {
       M: String.raw`C:\dir` + "\\",
     };
     expect(parse(text.join("\n"))).toEqual(found);
-    expect(parse(`\uFEFF${text.join("\r\n")}`)).toEqual({ ...found, E: "two\r\nlines" });
+    expect(parse(text.join("\r\n"))).toEqual({ ...found, E: "two\r\nlines" });
+  });
+
+  it("refuses undecodable bytes in a quoted line that looks like a comment", () => {
+    expect(parse("# Gr\uFFFDn\nA=1")).toEqual({ A: "1" });
+    expect(() => parse('A="a\n# Gr\uFFFDn"')).toThrow(".env: line 1 has a value that is not UTF-8");
   });
 
   it("treats # as a comment only if it follows a value and a space, as Compose does", () => {

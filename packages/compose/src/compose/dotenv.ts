@@ -21,7 +21,7 @@ export function parseDotenv(
   file: string,
   options: DotenvOptions,
 ): Readonly<Record<string, string>> {
-  let text = file.replace(/^\uFEFF/, "");
+  let text = file;
   if (!text.includes("\n") && text.trimEnd().includes("\r")) {
     options.onWarning?.(options.source, "ends its lines with CR alone, which Compose misreads");
     text = text.replaceAll("\r", "\n");
@@ -99,6 +99,11 @@ class DotenvReader {
   #readValue(): string {
     const [quoted] = this.#take(QUOTED) ?? [];
     if (quoted !== undefined) {
+      // The decoder has taken such a line for a comment, which may have any encoding.
+      if (/^[ \t]*#.*\uFFFD/m.test(quoted))
+        throw new ImportError(
+          `${this.#place} has a value that is not UTF-8: save the file as UTF-8`,
+        );
       this.#quoteLine = this.#line;
       return this.#unquote(quoted);
     }

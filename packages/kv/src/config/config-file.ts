@@ -5,7 +5,8 @@
  * ignores unknown keys, which hides misspelt settings.
  */
 import { readFileSync } from "node:fs";
-import { decodeText, errorText, hasCode, isRecord } from "@sagong/base";
+import { errorText, hasCode, isRecord } from "@sagong/base";
+import { decodeText } from "@sagong/base/text-file";
 import { parseYamlFile } from "@sagong/base/yaml";
 import { ConfigError } from "./flag-group.ts";
 import { FLAG_KINDS } from "./flag-table.ts";
@@ -72,12 +73,11 @@ function readYaml(path: string): Readonly<Record<string, unknown>> {
     const code = Object.keys(REASONS).find((known) => hasCode(error, known));
     throw new ConfigError(`open ${path}: ${REASONS[code ?? ""] ?? errorText(error)}`);
   }
-  const decoded = decodeText(bytes);
-  if (!decoded.ok) throw new ConfigError(`cannot read ${path}: ${decoded.error}`);
+  const text = decodeText(bytes, path, { ErrorType: ConfigError });
   let content: unknown;
   try {
     // etcd's library reads YAML 1.1, in which `on` and `off` are booleans.
-    content = parseYamlFile(decoded.text, { version: "1.1" }).toJS();
+    content = parseYamlFile(text, { version: "1.1" }).toJS();
   } catch (error) {
     throw new ConfigError(`error converting ${path} from YAML: ${errorText(error)}`);
   }

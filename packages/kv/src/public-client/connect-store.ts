@@ -1,7 +1,7 @@
 /** Connects to a store over the network, with optional TLS and authentication. */
-import { readFileSync } from "node:fs";
 import { checkOptions, errorText, type OptionNames } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
+import { readAsciiFile } from "@sagong/base/text-file";
 import { createEtcdClient, type EtcdClientOptions } from "../client/index.ts";
 import { createStoreClient } from "./create-store-client.ts";
 import type { StoreClient } from "./store-client.ts";
@@ -84,7 +84,7 @@ const isPem = (given: string): boolean => given.includes("-----BEGIN");
 
 function readPem(name: string, path: string): string {
   try {
-    const text = readFileSync(path, "utf8");
+    const text = readAsciiFile(path);
     if (isPem(text)) return text;
   } catch (error) {
     throw new TypeError(`Cannot read tls.${name} from "${path}": ${errorText(error)}`, {

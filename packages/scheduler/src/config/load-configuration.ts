@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { loadSchema } from "@sagong/api/load-schema";
 import { errorText } from "@sagong/base";
-import { decodeManifest, ObjectError } from "@sagong/client/objects";
+import { decodeText } from "@sagong/base/text-file";
+import { ObjectError } from "@sagong/client/objects";
 import { readSchedulerConfiguration, type SchedulerSettings } from "./read-configuration.ts";
 
 /**
@@ -15,5 +16,6 @@ export function loadSchedulerConfiguration(path: string): SchedulerSettings {
     throw new ObjectError(`cannot read ${path}: ${errorText(error)}`);
   }
   const kubernetes = loadSchema();
-  return readSchedulerConfiguration(decodeManifest(bytes, path), { source: path, kubernetes });
+  const text = decodeText(bytes, path, { ErrorType: ObjectError });
+  return readSchedulerConfiguration(text, { source: path, kubernetes });
 }

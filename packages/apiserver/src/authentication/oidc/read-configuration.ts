@@ -1,7 +1,7 @@
 /** Reads the file of `--authentication-config`. */
-import { readFileSync } from "node:fs";
 import { parseKubernetesYaml } from "@sagong/api/codec";
 import { errorText } from "@sagong/base";
+import { readTextFile } from "@sagong/base/text-file";
 import { checkShape, type Shape } from "../../settings/check-shape.ts";
 import type { AuthenticationConfiguration } from "./authentication-configuration.ts";
 
@@ -36,7 +36,7 @@ const SHAPE: Shape = {
 /** Throws if the file is invalid. The error contains its name. */
 export function readAuthenticationFile(path: string): AuthenticationConfiguration {
   try {
-    const value: unknown = parseKubernetesYaml(readFileSync(path, "utf8"));
+    const value: unknown = parseKubernetesYaml(readTextFile(path));
     const { apiVersion, kind } = (value ?? {}) as { apiVersion?: unknown; kind?: unknown };
     if (kind !== "AuthenticationConfiguration" || !VERSIONS.includes(String(apiVersion)))
       throw new Error(`expected kind AuthenticationConfiguration of ${VERSIONS.join(", ")}`);

@@ -1,6 +1,7 @@
 /** Reads the file of `--encryption-provider-config`, once or after every change. */
 import { readFile } from "node:fs/promises";
 import { type Clock, errorText, type Logger, type MetricsRegistry } from "@sagong/base";
+import { decodeText } from "@sagong/base/text-file";
 import { reloadFile } from "../../settings/reload-file.ts";
 import { Encryption } from "./encryption.ts";
 import {
@@ -53,7 +54,7 @@ export async function reloadEncryption(
 
 async function readConfigurationFile(file: string): Promise<string> {
   try {
-    return await readFile(file, "utf8");
+    return decodeText(await readFile(file), file);
   } catch (error) {
     throw new EncryptionConfigurationError(`${file}: ${errorText(error)}`);
   }

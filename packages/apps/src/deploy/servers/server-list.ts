@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { errorText, hasCode, isRecord } from "@sagong/base";
 import { replaceFileDurably } from "@sagong/base/real";
 import { DEPLOY_FOLDER } from "@sagong/base/terminal";
+import { readTextFile } from "@sagong/base/text-file";
 import { CommandError } from "@sagong/client/session";
 import { type NamedServer, parseNamedServer } from "./named-server.ts";
 
@@ -46,7 +47,7 @@ export function readServerList(project: string, environment?: string): ServerLis
     );
   const path = join(project, serverListPath({ environment }));
   try {
-    return { environment, ...parseServerList(JSON.parse(readFileSync(path, "utf8"))) };
+    return { environment, ...parseServerList(JSON.parse(readTextFile(path))) };
   } catch (error) {
     if (hasCode(error, "ENOENT")) return { environment, servers: [] };
     throw new CommandError(

@@ -1,7 +1,9 @@
 /** Finds the Dockerfile of a build with a local context, and the patterns of the ignored files. */
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { CREDENTIAL_FOLDERS } from "@sagong/base/terminal";
+import { readTextFile } from "@sagong/base/text-file";
+import { CommandError } from "@sagong/client/session";
 import { type Build, isRemoteContext } from "@sagong/compose";
 import { patternLines } from "./file-patterns.ts";
 
@@ -56,5 +58,5 @@ export function credentialPatterns(
 
 function readText(path: string | undefined): string | undefined {
   const isFile = path !== undefined && existsSync(path) && statSync(path).isFile();
-  return isFile ? readFileSync(path, "utf8") : undefined;
+  return isFile ? readTextFile(path, { ErrorType: CommandError, skipsComments: true }) : undefined;
 }

@@ -39,6 +39,6 @@ describe("FilePatterns", () => {
   });
 
   it("reads a file with any line endings", () => {
-    expect(patternLines("\uFEFF# all\r\na\r\n\r\n  b  \r\n")).toEqual(["a", "b"]);
+    expect(patternLines("# all\r\na\r\n\r\n  b  \r\n")).toEqual(["a", "b"]);
   });
 });

@@ -40,7 +40,6 @@ export class FilePatterns {
 /** Splits the text of a `.dockerignore` file. */
 export function patternLines(text: string): readonly string[] {
   return text
-    .replace(/^\uFEFF/, "")
     .split(/\r\n?|\n/)
     .filter((line) => !line.startsWith("#"))
     .map((line) => line.trim())

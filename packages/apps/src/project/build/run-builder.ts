@@ -1,12 +1,13 @@
 /** Builds an image with another program, and imports the result into the image store. */
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { createReadStream, existsSync, readFileSync, statSync } from "node:fs";
+import { createReadStream, existsSync, statSync } from "node:fs";
 import { mkdtempDisposable, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { errorText } from "@sagong/base";
 import { installCommand } from "@sagong/base/real";
 import { EXEMPT, type Io, isInstalled, waitForExit } from "@sagong/base/terminal";
+import { readAsciiFile } from "@sagong/base/text-file";
 import {
   ImageError,
   type ImageStore,
@@ -93,7 +94,7 @@ function withUsableNetwork(request: BuildRequest, io: BuilderIo): BuildRequest {
       : [file, join(context, file)];
   // Reading a pipe would leave nothing for the builder.
   const path = paths.find((one) => existsSync(one) && statSync(one).isFile());
-  const dockerfile = path === undefined ? "" : readFileSync(path, "utf8");
+  const dockerfile = path === undefined ? "" : readAsciiFile(path);
   const notice = sharedNetworkNotice({ dockerfile, flags, env: builderEnvironment(io) });
   if (notice === undefined) return request;
   io.say(notice);

@@ -2,8 +2,9 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { HIDDEN } from "@sagong/api";
-import { decodeText, hasCode } from "@sagong/base";
+import { hasCode } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
+import { decodeText } from "@sagong/base/text-file";
 import { CommandError } from "@sagong/client/session";
 import { parseKeyValue } from "./key-values.ts";
 
@@ -93,9 +94,8 @@ function parseEnvFile(
   bytes: Uint8Array,
   { path, env }: { readonly path: string; readonly env: Io["env"] },
 ): readonly (readonly [string, string])[] {
-  const decoded = decodeText(bytes);
-  if (!decoded.ok) throw new CommandError(`${path}: ${decoded.error}`);
-  return decoded.text.split(/\r\n?|\n/).flatMap((line, at) => {
+  const text = decodeText(bytes, path, { ErrorType: CommandError });
+  return text.split(/\r\n?|\n/).flatMap((line, at) => {
     const trimmed = line.trimStart();
     if (trimmed === "" || trimmed.startsWith("#")) return [];
     const split = trimmed.indexOf("=");
