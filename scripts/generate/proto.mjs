@@ -1,9 +1,8 @@
 // @ts-check
 /**
  * Generates TypeScript codecs from the .proto files. Each message has an interface and a
- * `MessageType` with straight-line read and write functions, and each service has a descriptor.
- * protobufjs parses the files and is not needed at run time. Returns path → text and writes
- * nothing.
+ * `MessageType`, and each service has a descriptor. protobufjs parses the files and is not needed
+ * at run time. Returns path → text and writes nothing.
  */
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -32,6 +31,12 @@ const MODULES = {
   "grpc/reflection/descriptor.proto": "packages/rpc/src/gen/descriptor.ts",
   "grpc/reflection/v1/reflection.proto": "packages/rpc/src/gen/reflection.ts",
 };
+
+/**
+ * Protocols of a node's runtime and plug-ins. Their calls are rare, so each message is only a table
+ * of its fields. All other messages get straight-line read and write functions.
+ */
+const TABLE_FILES = /^(?:cri|csi|kubelet)\//;
 
 /**
  * Fields that are bigints. All other 64-bit fields (revisions, versions, sizes, indexes, terms) are
@@ -114,10 +119,11 @@ function ownTypes(root, filename) {
 /** @param {string} a @param {string} b */
 const byText = (a, b) => (a < b ? -1 : a > b ? 1 : 0);
 
-function importsText({ imports, uses }, own) {
+function importsText({ file, imports, uses }, own) {
   const runtime = [...uses].toSorted(byText);
   if (own.services.length > 0) runtime.push("type MethodDescriptor");
-  if (own.messages.length > 0) {
+  if (TABLE_FILES.test(file)) runtime.push("type MessageType", "tableMessage");
+  else if (own.messages.length > 0) {
     runtime.push("type MessageType", "messageType", "type Reader", "type Writer");
   }
   let text = "";
@@ -150,14 +156,28 @@ function messageText(message, context) {
   const fields = members.map(
     (member) => `  readonly ${member.name}: ${memberType(member, context)};\n`,
   );
+  const type = `export interface ${name} {\n${fields.join("")}}\n`;
+  if (TABLE_FILES.test(context.file)) return `${type}\n${tableText(message, members, context)}`;
   return [
-    `export interface ${name} {\n${fields.join("")}}\n`,
+    type,
     createText(name, members, context),
     writeText(name, members, context),
     readText(name, members, context),
     `export const ${name}: MessageType<${name}> = messageType("${message.fullName.slice(1)}", {\n` +
       `  create: create${name},\n  write: write${name},\n  read: read${name},\n});\n`,
   ].join("\n");
+}
+
+function tableText(message, members, context) {
+  const rows = members.map(({ name, field, oneof, optional }) => {
+    if (oneof || optional || field.map) {
+      throw new Error(`${message.fullName}.${name}: a table has no oneofs, optionals or maps yet`);
+    }
+    const type = isMessage(field) ? valueType(field, context) : `"${scalarOf(field).call}"`;
+    return `  ${name}: [${field.id}, ${type}${field.repeated ? `, "repeated"` : ""}],\n`;
+  });
+  const name = typeName(message);
+  return `export const ${name}: MessageType<${name}> = tableMessage<${name}>("${message.fullName.slice(1)}", () => ({\n${rows.join("")}}));\n`;
 }
 
 /** Fields in order. The fields of a oneof form one member. */

@@ -5,5 +5,6 @@ export { messageType } from "./define-message.ts";
 export type { MessageType } from "./message-type.ts";
 export type { AnyMethod, MethodDescriptor, MethodKind, ServiceDescriptor } from "./method.ts";
 // For generated code, and for codecs that are driven by a table
+export { tableMessage } from "./table-message.ts";
 export { Reader } from "./reader.ts";
 export { Writer } from "./writer.ts";
