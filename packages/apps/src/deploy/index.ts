@@ -12,6 +12,7 @@ export { askNode, listSnapshots, readAppState } from "./backups/node-requests.ts
 export {
   chooseSnapshot,
   placeVolumes,
+  podsUsing,
   refuseOpenPorts,
   restoreLine,
   restoreWarnings,
@@ -26,6 +27,7 @@ export {
 } from "./backups/restore-volumes.ts";
 export { hasImage } from "./images/has-image.ts";
 export { sendImages } from "./images/send-images.ts";
+export { checkUnkeptFiles } from "./release/check-unkept-files.ts";
 export { testWebhook } from "./release/check-webhook.ts";
 export { controlServices } from "./operate/control-services.ts";
 export { listServices } from "./operate/list-services.ts";

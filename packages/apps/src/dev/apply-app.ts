@@ -12,7 +12,6 @@ import {
   WAIT_FOR,
 } from "@sagong/addons/annotations";
 import { type KubeObject, PODS, qualifiedResource, type Resource } from "@sagong/api";
-import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { configNames } from "@sagong/api/types";
@@ -28,7 +27,7 @@ import {
 import { CommandError, type Session } from "@sagong/client/session";
 import { applyPlan, type PlanWriter } from "../project/apply-plan.ts";
 import { findPlanLosses } from "../project/find-plan-losses.ts";
-import { objectName } from "../project/object-kinds.ts";
+import { objectName, replicasOf } from "../project/object-kinds.ts";
 import { handOverVolumes } from "../project/handover/hand-over-volumes.ts";
 import { deletionOf, planProject, type PlanStep } from "../project/plan-project.ts";
 import { templateOf, withTemplateAnnotations } from "../project/pod-template.ts";
@@ -283,9 +282,7 @@ async function resetScale(
   { resource, name, namespace = "", object }: ManifestTarget,
   applied: KubeObject,
 ): Promise<KubeObject> {
-  const [replicas, actual] = [object, applied].map(
-    (one) => (one as Deployment).spec?.replicas ?? 1, // Other kinds have the same field, or none.
-  );
+  const [replicas, actual] = [object, applied].map(replicasOf);
   if (replicas === actual) return applied;
   const patch = { spec: { replicas } };
   return calls.patch(resource, keyIn(namespace, { resource, name }), { type: "merge", patch });

@@ -1,6 +1,7 @@
 /** The roles of objects in a release, and access to their pod templates. Pure. */
 import type { KubeObject } from "@sagong/api";
 import type {
+  Deployment,
   StatefulSet,
   StatefulSetPersistentVolumeClaimRetentionPolicy,
 } from "@sagong/api/gen/apps-v1";
@@ -76,6 +77,10 @@ export function templateClaimNames(object: KubeObject): readonly string[] {
       (_unused, at) => `${metadata.name}-${object.metadata.name}-${(ordinals?.start ?? 0) + at}`,
     ),
   );
+}
+
+export function replicasOf(object: KubeObject): number {
+  return (object as Deployment).spec?.replicas ?? 1; // Other kinds have the same field, or none.
 }
 
 /** Undefined if the object creates no pods. */

@@ -1,9 +1,9 @@
 /** Decides whether the start of a compose service has succeeded or failed. Pure. */
 import { isStopRequested, serviceState } from "@sagong/addons/annotations";
 import { HOST_PROCESS_FORBIDDEN, POD_NETWORK_MISSING } from "@sagong/api/extensions";
-import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Observation } from "@sagong/client/objects";
+import { replicasOf } from "../project/object-kinds.ts";
 import type { Verdict } from "./verdict.ts";
 
 export interface ComposePolicy {
@@ -27,7 +27,7 @@ const READY: Verdict = { kind: "ready", cause: { kind: "up" } };
 const STARTING: Verdict = { kind: "waiting", cause: { kind: "starting" } };
 
 export function judgeService(seen: Observation, policy: ComposePolicy): Verdict {
-  const replicas = (seen.object as Deployment).spec?.replicas ?? 1; // Other kinds have the same field, or none.
+  const replicas = replicasOf(seen.object);
   if (replicas === 0) return { kind: "ready", cause: { kind: "no-replicas" } };
   const verdicts = seen.pods.map((pod) => judgePod(pod, seen, policy));
   const failure = verdicts.find(({ kind }) => kind === "failed");

@@ -4,6 +4,7 @@ import { statSync } from "node:fs";
 import { humanDuration, timeText } from "@sagong/api/meta";
 import {
   type AppState,
+  checkUnkeptFiles,
   chooseClaims,
   type ClaimPlace,
   askNode,
@@ -17,6 +18,7 @@ import {
   knownTarget,
   listSnapshots,
   placeVolumes,
+  podsUsing,
   readAppState,
   rehearsalNamespace,
   rehearseRestore,
@@ -238,6 +240,11 @@ async function planRestores(
 /** Holds the Lease of deployments. Ctrl-C does not interrupt the swap. */
 async function runRestore(session: Session, run: RestoreRun): Promise<void> {
   const { signal } = session.io;
+  const { app, restores } = run;
+  const claims = restores.map(({ claimName }) => claimName);
+  // A lost server has lost the other files of its pods already.
+  const ending = podsUsing(app.pods, claims).filter(({ spec }) => isLive(app, spec?.nodeName));
+  await checkUnkeptFiles(withSignal(session, signal), ending);
   const holder = `sagong backup restore (${randomUUID().slice(0, 8)})`;
   const lease = await DeployLease.acquire(session, { holder, say: run.say, signal });
   try {

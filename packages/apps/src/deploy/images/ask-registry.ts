@@ -50,7 +50,7 @@ export async function askRegistry(
 export async function askRegistryForVolumes(
   name: string,
   digest: string,
-  context: CommandContext,
+  context: Pick<CommandContext, "io" | "clock">,
 ): Promise<readonly string[]> {
   const { registry, repository } = parseImageReference(name);
   using connection = await connect(name, context);
@@ -66,7 +66,7 @@ export async function askRegistryForVolumes(
   );
 }
 
-async function connect(name: string, { io, clock }: CommandContext) {
+async function connect(name: string, { io, clock }: Pick<CommandContext, "io" | "clock">) {
   const image = parseImageReference(name);
   const [endpoint] = endpointsOf(image.registry, {});
   if (!endpoint) throw new Error(`${image.registry} is no registry`);

@@ -5,19 +5,22 @@
 import { randomUUID } from "node:crypto";
 import { isStopRequested } from "@sagong/addons/annotations";
 import type { KubeObject } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { escapeLine } from "@sagong/base";
 import { keyIn } from "@sagong/client/objects";
 import { CommandError, type Session, withSignal } from "@sagong/client/session";
 import { RESTARTED_AT } from "../../dev/development-object.ts";
-import { listPods, waitForPods } from "../../dev/verbs/project-pods.ts";
+import { currentPods, listPods, waitForPods } from "../../dev/verbs/project-pods.ts";
 import { isScheduled } from "../../dev/verbs/service-order.ts";
+import { replicasOf } from "../../project/object-kinds.ts";
 import { isRunning } from "../../project/project-apps.ts";
+import { checkUnkeptFiles } from "../release/check-unkept-files.ts";
 import { DeployLease } from "../release/deploy-lease.ts";
 import { secretValues } from "../release/describe-changes.ts";
 import { explainFailure, RolloutError } from "../release/explain-failure.ts";
 import { type ReleaseContext, runStage, type StageContext } from "../release/run-stage.ts";
 import { type ControlRequest, type ControlStep, planControl } from "./plan-control.ts";
-import { readReleasedProject, type ReleasedService, replicasOf } from "./released-services.ts";
+import { readReleasedProject, type ReleasedService } from "./released-services.ts";
 
 /** Resolves when the services are ready, or have stopped. A failure takes nothing back. */
 export async function controlServices(
@@ -38,7 +41,8 @@ export async function controlServices(
         `release ${unfinished.number} was interrupted: deploy or roll back first`,
       );
     const steps = planControl(request, apps);
-    const stopped = (await listPods(session, session.namespace)).find(
+    const pods = await listPods(session, session.namespace);
+    const stopped = pods.find(
       (pod) =>
         isStopRequested(pod) &&
         !pod.metadata.deletionTimestamp &&
@@ -48,6 +52,10 @@ export async function controlServices(
       throw new CommandError(
         `a release was interrupted while it moved the files of pod ${stopped.metadata.name} into a volume: run sagong deploy again. To discard these files, delete that pod`,
       );
+    await checkUnkeptFiles(
+      session,
+      steps.flatMap((step) => endingPods(step, pods)),
+    );
     if (steps.length === 0) say(`There is nothing to ${request.verb}.`);
     const leased = { ...context, session, checkLease: () => lease.check() };
     for (const step of steps) {
@@ -61,6 +69,13 @@ export async function controlServices(
   } finally {
     await lease.release();
   }
+}
+
+/** The controller chooses the copies that a lower number ends, so all of them count. */
+function endingPods(step: ControlStep, pods: readonly Pod[]): readonly Pod[] {
+  const own = currentPods(step.app, pods);
+  const isShrinking = step.action === "scale" && step.replicas < own.length;
+  return isShrinking || step.action === "restart" ? own : [];
 }
 
 /** Resolves with the end of a sentence about the service. */

@@ -75,7 +75,8 @@ function newProject(files: Readonly<Record<string, string>> = {}) {
     );
     const versions = configVersions(objects, number, currentRelease(releases)?.content);
     const services = Object.fromEntries(workloads.map((one) => [one.name, one.sourceName]));
-    const content = { objects, versions, services, images: {} };
+    const anonymousPaths = Object.fromEntries(workloads.map((one) => [one.name, []]));
+    const content = { objects, versions, services, images: {}, anonymousPaths };
     const release: Release = {
       number,
       project: name,

@@ -1,13 +1,12 @@
 /** The services of a deployed project. They come from its release, so no file is needed. */
-import { ifFound, type KubeObject } from "@sagong/api";
-import type { Deployment } from "@sagong/api/gen/apps-v1";
+import { ifFound } from "@sagong/api";
 import type { CronJob } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { keyOfTarget } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
 import type { RunningProject } from "../../dev/verbs/project-pods.ts";
 import { isScheduled, runsOnce } from "../../dev/verbs/service-order.ts";
-import { objectId, objectName, podTemplateOf } from "../../project/object-kinds.ts";
+import { objectId, objectName, podTemplateOf, replicasOf } from "../../project/object-kinds.ts";
 import { targetOf } from "../../project/plan-project.ts";
 import { type App, appOf } from "../../project/project-apps.ts";
 import { currentRelease, isUnfinished, type Release } from "../release/release.ts";
@@ -50,10 +49,6 @@ export async function withWorkloadNames(
   const objects = release ? renderRelease(release, session.namespace) : [];
   const found = words.flatMap((word) => objects.find(({ title }) => title === word) ?? []);
   return found.length === words.length ? found.map(({ object }) => objectName(object)) : words;
-}
-
-export function replicasOf(object: KubeObject): number {
-  return (object as Deployment).spec?.replicas ?? 1; // Other kinds have the same field, or none.
 }
 
 export const isJob = (app: App): boolean => runsOnce(app) || isScheduled(app);

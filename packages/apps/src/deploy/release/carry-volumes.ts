@@ -8,17 +8,19 @@
 import { randomUUID } from "node:crypto";
 import { RUN_REQUEST, STOP_REQUEST } from "@sagong/addons/annotations";
 import { isApiError, keyOf, type KubeObject, PODS, type Stored } from "@sagong/api";
+import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import { CommandError, type Session } from "@sagong/client/session";
 import type { ClaimMount } from "@sagong/compose";
-import { podTemplateOf, withPodTemplate } from "../../project/object-kinds.ts";
+import { podTemplateOf, replicasOf, withPodTemplate } from "../../project/object-kinds.ts";
 import { askNode } from "../backups/node-requests.ts";
 import { poll } from "../backups/restore-volumes.ts";
+import { findWorkload, storageAt } from "./keep-volumes.ts";
 import { planObjects } from "./plan-objects.ts";
 import { claimMountsOf } from "./plan-warnings.ts";
-import { currentRelease } from "./release.ts";
+import { currentRelease, type Release, type ReleaseContent } from "./release.ts";
 import { listReleases, updateRelease } from "./release-store.ts";
 import { fillClaim } from "./restore-first.ts";
 import { type ReleaseContext, runStage, withInterrupt } from "./run-stage.ts";
@@ -90,20 +92,14 @@ export async function carryVolumes(
   const current = currentRelease(releases);
   if (!current)
     throw new CommandError(`the release that runs ${workload} is gone: run the command again`);
-  const isClaim = ({ kind, metadata }: KubeObject): boolean =>
-    kind === "PersistentVolumeClaim" && mounts.some(({ claim }) => claim === metadata.name);
   const isWorkload = (one: KubeObject): boolean =>
     one.metadata.name === workload && podTemplateOf(one) !== undefined;
-  const claims = objects.filter(isClaim);
-  const kept = current.content.objects.map((one) =>
-    isWorkload(one) ? withMounts(one, mounts) : one,
-  );
-  const amended = { ...current, content: { ...current.content, objects: [...claims, ...kept] } };
+  const amended = { ...current, content: withClaims(current.content, mounts, objects) };
   const node = pod.spec?.nodeName ?? "";
   say(`Stopping ${workload}, to move ${paths.join(", ")} into a volume on ${node}`);
   await request(STOP_REQUEST);
   try {
-    for (const claim of claims) {
+    for (const claim of claimsOf(mounts, objects)) {
       const { path } = mounts.find((one) => one.claim === claim.metadata.name) ?? {};
       const source = { action: "stage-container", podUid: pod.metadata.uid, path } as const;
       await fillClaim(interruptible.session, { claim, node }, (place) =>
@@ -128,7 +124,50 @@ export async function carryVolumes(
   await runStage({ applied, awaited: [] }, context);
 }
 
-function withMounts(workload: KubeObject, mounts: readonly ClaimMount[]): KubeObject {
+/**
+ * Returns the content for a rollback. It keeps the claims of the anonymous volumes that the old release
+ * had in its pods. Pure. Throws `CommandError` if several copies would share one.
+ */
+export function withCarriedClaims({ content, number }: Release, current: Release): ReleaseContent {
+  const { objects, services } = current.content;
+  const mounts = objects.flatMap(claimMountsOf).filter(({ workload = "", path, claim }) => {
+    const old = findWorkload(content.objects, workload);
+    // The claim of a named volume never has two dashes in a row.
+    if (!old || !Object.hasOwn(services, workload) || !claim.includes("--")) return false;
+    const isWanted = content.anonymousPaths?.[workload]?.includes(path) ?? true;
+    if (!isWanted || storageAt(podTemplateOf(old)?.spec, path) === "mount") return false;
+    if (old.kind !== "DaemonSet" && replicasOf(old) <= 1) return true;
+    throw new CommandError(
+      `release ${number} runs several copies of ${services[workload]}, which cannot share the volume ${claim}: deploy the old files instead`,
+    );
+  });
+  return withClaims(content, mounts, objects);
+}
+
+/** `source` has the claims of the mounts. */
+function withClaims(
+  content: ReleaseContent,
+  mounts: readonly ClaimMount[],
+  source: readonly KubeObject[],
+): ReleaseContent {
+  const objects = content.objects.map((one) => {
+    const own = mounts.filter(({ workload }) => workload === one.metadata.name);
+    return own.length > 0 && podTemplateOf(one) ? withMounts(one, own) : one;
+  });
+  return { ...content, objects: [...claimsOf(mounts, source), ...objects] };
+}
+
+function claimsOf(mounts: readonly ClaimMount[], objects: readonly KubeObject[]): KubeObject[] {
+  return objects.filter(
+    ({ kind, metadata }) =>
+      kind === "PersistentVolumeClaim" && mounts.some(({ claim }) => claim === metadata.name),
+  );
+}
+
+function withMounts(given: KubeObject, mounts: readonly ClaimMount[]): KubeObject {
+  // Otherwise a restart would start a second writer beside the first.
+  const spec = { ...(given as Deployment).spec, strategy: { type: "Recreate" } }; // The kind is checked below.
+  const workload = given.kind === "Deployment" ? { ...given, spec } : given;
   const template = podTemplateOf(workload);
   const { containers: [first = { name: "" }, ...others] = [], volumes = [] } = template?.spec ?? {};
   const volumeMounts = [

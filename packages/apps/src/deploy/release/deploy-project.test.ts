@@ -5,17 +5,21 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ifFound, INGRESSES, NAMESPACES, PODS } from "@sagong/api";
+import { DEPLOYMENTS, ifFound, INGRESSES, NAMESPACES, PODS } from "@sagong/api";
 import { ApiCalls } from "@sagong/client/objects";
 import { CommandError } from "@sagong/client/session";
 import { digestOf } from "@sagong/node/images";
 import { commandContext } from "@sagong/orchestrator/parts";
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.ts";
+import { controlServices } from "../operate/control-services.ts";
+import type { ControlRequest } from "../operate/plan-control.ts";
 import { deploy } from "./deploy-project.ts";
 import { loadDeployedProject } from "./deployed-project.ts";
 import { explainFailure, RolloutError } from "./explain-failure.ts";
 import { claimMountsOf } from "./plan-warnings.ts";
+import { listReleases, updateRelease } from "./release-store.ts";
+import { restoreRelease } from "./roll-back.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-plans-"));
 const DIGEST = `@sha256:${"a".repeat(64)}`;
@@ -79,6 +83,30 @@ async function release(
   await deploy(target, { project, built: new Map(), flags }, commandContext(io));
   return text;
 }
+
+/** Leaves the pods and the record of version 0.3.0, which knew no anonymous volumes. */
+async function releaseAsBefore(name: string, app: object, others: object = {}): Promise<void> {
+  await release(name, { app: { ...app, "x-ephemeral": true }, ...others });
+  const session = cluster.session(name);
+  for (const stored of await listReleases(session)) {
+    const { anonymousPaths: _paths, ...content } = stored.content;
+    await updateRelease(session, stored, { content });
+  }
+}
+
+function openSession(name: string) {
+  const session = cluster.session(name);
+  return { ...session, io: { ...session.io, env: { HOME: folder } } };
+}
+
+const RUN = { say: () => {}, timeoutMs: 20_000, interrupt: new AbortController().signal };
+const control = (name: string, request: ControlRequest) =>
+  controlServices(request, { ...RUN, session: openSession(name) });
+const rollBack = (name: string, number?: number) =>
+  restoreRelease(
+    { session: openSession(name), servers: [] },
+    { ...RUN, number, author: "a", yes: true },
+  );
 
 const web = { image: imageWith(), expose: [3000], environment: { KEY: "${PASSWORD}" } };
 const db = (volume: string) => ({ image: imageWith(), volumes: [`${volume}:/var/lib/db`] });
@@ -215,6 +243,47 @@ it("deploy() carries the files of a stopped copy into a claim, which a failed re
   expect(await listClaimMounts("carry")).toEqual(["app--state:/state"]);
   expect(await release("carry", { app })).toContain("is live");
   expect(requests).toHaveLength(3);
+});
+
+it.each([
+  ["volume", { image: imageWith("/state") }, "app would lose the files in /state"],
+  ["list", { image: imageWith(), volumes: ["/state"] }, "app would lose the files in /state"],
+  ["unknown", { image: `${HOST}/unreadable${DIGEST}` }, "app may lose files"],
+])("no verb ends a copy with files outside of a claim: %s", async (kind, service, refusal) => {
+  const name = `verbs-${kind}`;
+  const app = { ...service, deploy: { replicas: 2 } };
+  await releaseAsBefore(name, { ...app, command: ["first"] }, { web });
+  await releaseAsBefore(name, app, { web });
+  await releaseAsBefore(name, app, { web: { ...web, command: ["next"] } });
+  const scale = (copies: number) =>
+    control(name, { verb: "scale", copies: new Map([["app", copies]]) });
+  await expect(control(name, { verb: "restart", services: [] })).rejects.toThrow(refusal);
+  await expect(control(name, { verb: "stop", services: ["app"] })).rejects.toThrow(refusal);
+  await expect(scale(1)).rejects.toThrow(refusal);
+  await expect(rollBack(name, 1)).rejects.toThrow(refusal);
+  await scale(2);
+  await control(name, { verb: "restart", services: ["web"] });
+  expect(await rollBack(name)).toBe("released");
+  // The same refusal follows a release that could not move the files.
+  await release(name, { app, web, other: web });
+  await expect(scale(1)).rejects.toThrow(refusal);
+  const ephemeral = { app: { ...app, "x-ephemeral": true }, web, other: web };
+  expect(await release(name, ephemeral)).toContain("Nothing has changed");
+  await scale(1);
+});
+
+it("restoreRelease() keeps the claim of an anonymous volume that the old release lacks", async () => {
+  const app = { image: imageWith("/state") };
+  await releaseAsBefore("back", { ...app, deploy: { replicas: 2 } });
+  await releaseAsBefore("back", app);
+  await release("back", { web });
+  await release("back", { app: { ...app, command: ["next"] } });
+  await expect(rollBack("back", 1)).rejects.toThrow("release 1 runs several copies of app");
+  expect(await rollBack("back", 2)).toBe("released");
+  expect(await listClaimMounts("back")).toEqual(["app--state:/state"]);
+  const { spec } = await cluster.client.get(DEPLOYMENTS, { namespace: "back", name: "app" });
+  expect(spec?.strategy?.type).toBe("Recreate");
+  await control("back", { verb: "restart", services: [] });
 });
 
 it("deploy() keeps the claim of a folder in which files appear on this computer", async () => {

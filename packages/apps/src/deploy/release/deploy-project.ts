@@ -1,4 +1,5 @@
 /** Builds the project of this folder, shows the plan, asks, and releases. */
+import { isDeepStrictEqual } from "node:util";
 import { isApiError, NODES, type Stored } from "@sagong/api";
 import { REAL_NODES } from "@sagong/api/extensions";
 import type { Node } from "@sagong/api/gen/core-v1";
@@ -36,7 +37,7 @@ import { confirm, offerRelease, type ReleaseOffer } from "./offer-release.ts";
 import { claimMountsOf } from "./plan-warnings.ts";
 import { currentRelease, nextNumber, type Release, type ReleaseContent } from "./release.ts";
 import { configVersions, normalizeObjects, withInstalledHooks } from "./release-content.ts";
-import { listReleases } from "./release-store.ts";
+import { listReleases, type StoredRelease, updateRelease } from "./release-store.ts";
 import { renderChart } from "./render-chart.ts";
 import { reportAddresses } from "./report-addresses.ts";
 import { type BuiltImages, type ResolvedImages, resolveImages } from "./resolve-images.ts";
@@ -166,6 +167,7 @@ export async function deploy(
     return io.signal.aborted ? EXIT_INTERRUPTED : EXIT_FAILURE;
   // The servers that had the images may be gone.
   if (outcome === "unchanged") await withSentImages(interruptible, release);
+  if (outcome === "unchanged") await recordAnonymousPaths(interruptible, release, releases);
   if (outcome === "unchanged" && acme.changes.length > 0) {
     for (const change of acme.changes) io.out(`${escapeLine(change)}\n`);
     if (!yes && !(await confirm(interruptible, progress.say))) return EXIT_FAILURE;
@@ -178,6 +180,17 @@ export async function deploy(
     },
   );
   return EXIT_OK;
+}
+
+/** `x-ephemeral` may change no object, and thus make no release. The other commands must still know it. */
+async function recordAnonymousPaths(
+  session: Session,
+  { content: { anonymousPaths = {} } }: Release,
+  releases: readonly StoredRelease[],
+): Promise<void> {
+  const current = currentRelease(releases);
+  if (!current || isDeepStrictEqual(current.content.anonymousPaths ?? {}, anonymousPaths)) return;
+  await updateRelease(session, current, { content: { ...current.content, anonymousPaths } });
 }
 
 async function draftRelease(
@@ -249,6 +262,7 @@ async function draftRelease(
       services,
       origin,
       hasSecretVariables: true,
+      anonymousPaths: volumes.anonymousPaths,
       notes: projectRemarks.filter(({ isLoss }) => !isLoss).map(({ text }) => text),
     },
   };

@@ -8,7 +8,7 @@
  */
 import { posix } from "node:path";
 import type { KubeObject } from "@sagong/api";
-import type { Volume } from "@sagong/api/gen/core-v1";
+import type { PodSpec } from "@sagong/api/gen/core-v1";
 import { CommandError } from "@sagong/client/session";
 import { anonymousPaths, type Workload } from "@sagong/compose";
 import { podTemplateOf } from "../../project/object-kinds.ts";
@@ -16,6 +16,7 @@ import type { Release, ReleaseContent } from "./release.ts";
 import { renderRelease, templateDigestOf } from "./render-release.ts";
 
 export interface VolumePlan {
+  readonly anonymousPaths: NonNullable<ReleaseContent["anonymousPaths"]>;
   /** The paths that get a claim, by workload. */
   readonly keptPaths: ReadonlyMap<string, readonly string[]>;
   /** The paths whose files could be carried into a claim, by workload. */
@@ -24,7 +25,7 @@ export interface VolumePlan {
   readonly frozen: ReadonlyMap<string, string>;
 }
 
-const EPHEMERAL = "add x-ephemeral: true to the service";
+export const EPHEMERAL = "add x-ephemeral: true to the service";
 
 /** A job leaves no data for a next copy. */
 export function keepsVolumes({ runs, production }: Workload): boolean {
@@ -41,6 +42,7 @@ export function planVolumes(
   const keptPaths = new Map<string, readonly string[]>();
   const unkeptPaths = new Map<string, readonly string[]>();
   const frozen = new Map<string, string>();
+  const known = new Map<string, readonly string[]>(workloads.map(({ name }) => [name, []]));
   for (const workload of workloads.filter(keepsVolumes)) {
     const { name, path: at, container, mounts, production } = workload;
     const pod = podTemplateOf(findWorkload(live?.objects ?? [], name) ?? { metadata: {} })?.spec;
@@ -52,14 +54,13 @@ export function planVolumes(
       production?.volumeTargets ?? [],
       declared ?? declaredBefore ?? [],
     );
-    const mountedBefore = running?.volumeMounts?.toSorted(
-      (a, b) => b.mountPath.length - a.mountPath.length,
-    );
+    if (declaredBefore) known.set(name, paths);
+    else known.delete(name);
     const unkept = paths.filter((path) => {
       if (carried.includes(name)) return false;
-      const mount = mountedBefore?.find(({ mountPath }) => isWithin(path, mountPath));
-      if (!mount) return running && declaredBefore?.map(withSlash).includes(withSlash(path));
-      return pod?.volumes?.some((one) => one.name === mount.name && isAnonymous(one));
+      const storage = storageAt(pod, path);
+      if (storage !== "container") return storage === "pod";
+      return running && declaredBefore?.map(withSlash).includes(withSlash(path));
     });
     if (running && !declaredBefore)
       frozen.set(
@@ -80,28 +81,35 @@ export function planVolumes(
       );
     keptPaths.set(name, kept);
   }
-  return { keptPaths, unkeptPaths, frozen };
+  return { anonymousPaths: Object.fromEntries(known), keptPaths, unkeptPaths, frozen };
 }
 
 /** Throws `CommandError` if the release replaces the pods of a frozen workload. */
 export function checkFrozen({ frozen }: VolumePlan, release: Release, current: Release): void {
-  const digestIn = (one: Release, name: string): string | undefined => {
-    const objects = renderRelease(one, "").map(({ object }) => object);
-    const workload = findWorkload(objects, name);
-    return workload && templateDigestOf(podTemplateOf(workload)?.metadata);
-  };
   const refusals = [...frozen]
     .filter(([name]) => digestIn(release, name) !== digestIn(current, name))
     .map(([, refusal]) => refusal);
   if (refusals.length > 0) throw new CommandError(refusals.join("\n"));
 }
 
-function findWorkload(objects: readonly KubeObject[], name: string): KubeObject | undefined {
+export function digestIn(release: Release, name: string): string | undefined {
+  const objects = renderRelease(release, "").map(({ object }) => object);
+  const workload = findWorkload(objects, name);
+  return workload && templateDigestOf(podTemplateOf(workload)?.metadata);
+}
+
+/** Says where the first container keeps the files at a path. Only those of a `mount` are not at risk. */
+export function storageAt(spec: PodSpec | undefined, path: string): "container" | "pod" | "mount" {
+  const mount = spec?.containers[0]?.volumeMounts
+    ?.toSorted((a, b) => b.mountPath.length - a.mountPath.length)
+    .find(({ mountPath }) => withSlash(path).startsWith(withSlash(mountPath)));
+  if (!mount) return "container";
+  const { emptyDir } = spec?.volumes?.find(({ name }) => name === mount.name) ?? {};
+  return emptyDir && !emptyDir.medium ? "pod" : "mount";
+}
+
+export function findWorkload(objects: readonly KubeObject[], name: string): KubeObject | undefined {
   return objects.find((one) => one.metadata.name === name && podTemplateOf(one));
 }
 
 const withSlash = (path: string): string => posix.join("/", path, "/");
-const isWithin = (path: string, folder: string): boolean =>
-  withSlash(path).startsWith(withSlash(folder));
-const isAnonymous = ({ emptyDir }: Pick<Volume, "emptyDir">): boolean =>
-  emptyDir !== undefined && !emptyDir.medium;

@@ -23,6 +23,11 @@ export interface ReleaseContent {
   readonly services: Readonly<Record<string, string>>;
   /** Missing in releases of older versions, which kept Compose variables in ConfigMaps and pod specs. */
   readonly hasSecretVariables?: boolean;
+  /**
+   * For each Compose workload: the paths outside of named volumes whose files must outlast its pods.
+   * A workload is missing if its image could not be read, and in releases of older versions.
+   */
+  readonly anonymousPaths?: Readonly<Record<string, readonly string[]>>;
   /** The notes on the project. The next plan does not repeat them. */
   readonly notes?: readonly string[];
   /** Missing in releases of older versions. */

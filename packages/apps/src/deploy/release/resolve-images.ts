@@ -108,11 +108,11 @@ export async function resolveImages(
 }
 
 /** Undefined for an image without a digest, whose registry has just failed. */
-async function findVolumes(
+export async function findVolumes(
   name: string,
   { reference, sentDigest, isPrivate }: ReleasedImage,
   { store, built }: { readonly store: ImageStore; readonly built: BuiltImages },
-  context: CommandContext,
+  context: Pick<CommandContext, "io" | "clock">,
 ): Promise<readonly string[] | undefined> {
   if (isHostImage(name)) return [];
   const digest = built.get(fullName(name))?.target.digest ?? sentDigest ?? reference.split("@")[1];

@@ -14,6 +14,7 @@ import { type CommandContext, waitUntil } from "@sagong/orchestrator/parts";
 import type { AppState, ClaimPlace } from "../backups/app-volumes.ts";
 import { readAppState } from "../backups/node-requests.ts";
 import { podsUsing } from "../backups/plan-restore.ts";
+import { checkUnkeptFiles } from "../release/check-unkept-files.ts";
 import { hasLostMajority, OutageError } from "../servers/explain-outage.ts";
 import { moveVolumes } from "./move-volumes.ts";
 import { connectThrough } from "../servers/open-target.ts";
@@ -81,6 +82,11 @@ async function carryOut(
   const sizes = await measureVolumes(apps, pool);
   const moves = apps.flatMap((app) => app.moves);
   throwAll(findFullDisks(moves, sizes).map((text) => new CommandError(text)));
+  const running = leaving.filter(({ node }) => node?.isReady).map(({ name }) => name);
+  await checkUnkeptFiles(
+    session,
+    state.pods.filter(({ spec }) => running.includes(spec?.nodeName ?? "")),
+  );
   const writes = leaving.map(({ name }) => ({ resource: NODES, key: { name } }));
   const losses = await new DataLossReader(session).find(writes);
   if (!losses) throw new CommandError("--remove: expected the right to read all claims");

@@ -6,12 +6,12 @@ import {
   STOP_REQUEST,
 } from "@sagong/addons/annotations";
 import { ifFound, keyOf, type KubeObject, PODS } from "@sagong/api";
-import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { rewriteCommandHints } from "@sagong/base/terminal";
 import { keyIn, LAST_APPLIED } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
 import { applyPlan } from "../../project/apply-plan.ts";
+import { replicasOf } from "../../project/object-kinds.ts";
 import { type App, isRunning } from "../../project/project-apps.ts";
 import { DEV_WRITER } from "../apply-app.ts";
 import { RESTARTED_AT } from "../development-object.ts";
@@ -29,7 +29,7 @@ export async function stopApp(session: Session, app: App): Promise<void> {
 
 /** Leaves running containers alone. The service's dependencies must have started. */
 export async function startApp(session: Session, app: App, all: readonly App[]): Promise<void> {
-  if (replicasOf(app) === 0) return reportNoReplicas(session, app);
+  if (replicasOf(app.object) === 0) return reportNoReplicas(session, app);
   const pods = await listPods(session);
   const idle = currentPods(app, pods).filter(
     (pod) => isStopRequested(pod) || ["exited", "blocked"].includes(serviceState(pod, pods).kind),
@@ -41,7 +41,7 @@ export async function startApp(session: Session, app: App, all: readonly App[]):
 }
 
 export async function restartApp(session: Session, app: App): Promise<void> {
-  if (replicasOf(app) === 0) return reportNoReplicas(session, app);
+  if (replicasOf(app.object) === 0) return reportNoReplicas(session, app);
   await runAgain(session, app, (await listPods(session)).filter(app.hasPod));
   session.io.err(`${app.service} has restarted\n`);
 }
@@ -77,7 +77,7 @@ async function runAgain(session: Session, app: App, old: readonly Pod[]): Promis
     const started = states.filter((one) =>
       one.kind === "starting" ? one.isRunning : one.kind !== "waiting",
     );
-    return started.length >= replicasOf(app);
+    return started.length >= replicasOf(app.object);
   });
 }
 
@@ -111,8 +111,4 @@ async function waitForDependencies(session: Session, app: App, all: readonly App
 function reportNoReplicas({ io }: Session, app: App): void {
   const advice = rewriteCommandHints("sagong dev up -d", io.env);
   io.err(`${app.service} has no replicas. To restore the number in its file: ${advice}\n`);
-}
-
-function replicasOf({ object }: App): number {
-  return (object as Deployment).spec?.replicas ?? 1; // Other kinds have the same field, or none.
 }
