@@ -54,6 +54,7 @@ expire-images | Namespace | deploy | nodes remove the other sent images
 configuration | workload, pod | Sagong | digest of the ConfigMaps and Secrets in use
 on-demand | Service | Sagong | the autoscaler that scales its pods to zero
 nodes-without-room | claim | Sagong | nodes where the driver had no room
+lost-claims | Node | node | [claims whose files a restore has left](operate/backups.md#files-without-a-claim)
 volume-id | VolumeAttachment | Sagong | the driver's id of the volume
 simulated | label and taint of a Node | Sagong | marks a simulated node
 tunnel wireguard-key | Node | node | [tunnels between machines](operate/encryption.md)
