@@ -22,6 +22,7 @@ import { EtcdProcess } from "../support/etcd-process.ts";
 import { storeCluster, type StoreProcess } from "../support/store-process.ts";
 import { findTool } from "../support/tools.ts";
 import { retryUntil } from "../support/until.ts";
+import { startProxiedMembers } from "./proxied-members.ts";
 
 const program = findTool("etcd");
 const dir = mkdtempSync(join(tmpdir(), "sagong-client-"));
@@ -85,6 +86,32 @@ describe("connectStore() with three members", () => {
     expect((await store.txn({ if: [lock.isHeld] })).succeeded).toBe(true);
   });
 });
+
+it(
+  "a client whose member is cut off goes on at another one, or fails",
+  { timeout: 120_000 },
+  async () => {
+    const { members, proxy } = await startProxiedMembers();
+    const endpoints = members.map(({ endpoint }) => endpoint);
+    await using all = connectStore({ endpoints });
+    await using alone = connectStore({ endpoints: endpoints.slice(0, 1) });
+    await using others = connectStore({ endpoints: endpoints.slice(1) });
+    await retryUntil("the store serves", 60_000, () => others.put("k", "0"));
+    const held = await others.lock("job", { lease: 100 });
+    const waiter = all.lock("job", { lease: 100 });
+    const moved = changesOf(await all.watch("k"), ({ value }) => value === "1");
+    const failed = changesOf(await alone.watch("k"), () => false).catch((error) => error);
+    await retryUntil("the waiter is queued", 30_000, async () =>
+      expect(await all.count({ prefix: "job/" })).toBe(2),
+    );
+    proxy.setLink("any", members[0]?.name ?? "", { isStalled: true });
+    await retryUntil("the others serve", 60_000, () => others.put("k", "1"));
+    await held.unlock();
+    await moved;
+    expect((await waiter).lost.aborted).toBe(false);
+    expect(await failed).toMatchObject({ reason: "noLeader" });
+  },
+);
 
 /** Expected results of `runEverydayCalls()` with every store. */
 const SEEN = {
@@ -249,6 +276,7 @@ async function users(store: StoreClient, endpoint: string) {
   await using root = as("root");
   await using ada = as("ada");
   const denied = await refusalOf(ada.get("other"));
+  expect(await refusalOf(ada.lock("other"))).toBe(denied);
   await ada.put("app/a", "1");
   await root.admin.users.addRole("later"); // The change invalidates existing tokens.
   const value = await ada.get("app/a");

@@ -2,16 +2,11 @@
  * Floods members that have a slow link between them. Simulations cannot show this: their clients
  * have no HTTP/2 connection, on which a request could wait behind others.
  */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { freePorts } from "@sagong/base/testing";
 import { connectStore } from "@sagong/orchestrator/client";
-import { expect, it, onTestFinished } from "vitest";
-import { storeCluster, StoreProcess } from "../support/store-process.ts";
+import { expect, it } from "vitest";
 import { retryUntil } from "../support/until.ts";
-import { PeerProxy } from "./chaos/peer-proxy.ts";
+import { startProxiedMembers } from "./proxied-members.ts";
 
 /** 20 Mbit/s. */
 const LINK = { bytesPerSecond: 2_500_000 };
@@ -25,7 +20,7 @@ const AWAITED_PUTS = 30;
 it.each([{ isLeader: true }, { isLeader: false }])(
   "renews a lease and answers reads on a connection that is full of large puts: %o",
   async ({ isLeader }) => {
-    const clients = (await startMembers()).map(({ endpoint }) =>
+    const clients = (await startProxiedMembers(LINK)).members.map(({ endpoint }) =>
       connectStore({ endpoints: endpoint }),
     );
     onTestFinished(async () => void (await Promise.all(clients.map((one) => one.close()))));
@@ -64,37 +59,3 @@ it.each([{ isLeader: true }, { isLeader: false }])(
     expect(await store.count({ prefix: "large/" })).toBeLessThan(2 * AWAITED_PUTS);
   },
 );
-
-/** Starts three members that reach each other through a proxy. */
-async function startMembers(): Promise<readonly StoreProcess[]> {
-  const dir = mkdtempSync(join(tmpdir(), "sagong-slow-link-"));
-  const direct = await storeCluster(dir, { count: 3 });
-  const names = direct.map(({ name }) => name);
-  const ports = await freePorts(names.length);
-  const proxyEndpoint = (name: string): string => `127.0.0.1:${ports[names.indexOf(name)]}`;
-  const proxy = new PeerProxy({
-    names,
-    nameAt: () => "any",
-    callerAddress: () => "127.0.0.1",
-    peerEndpoint: (name) =>
-      new URL(String(direct[names.indexOf(name)]?.flags["listen-peer-urls"])).host,
-    proxyEndpoint,
-  });
-  const members = direct.map(({ name, endpoint, flags }) => {
-    proxy.setLink("any", name, LINK);
-    proxy.setLink(name, "any", LINK);
-    return new StoreProcess(name, endpoint, {
-      ...flags,
-      "initial-advertise-peer-urls": `http://${proxyEndpoint(name)}`,
-      "initial-cluster": names.map((one) => `${one}=http://${proxyEndpoint(one)}`).join(","),
-    });
-  });
-  onTestFinished(async () => {
-    await Promise.all(members.map((member) => member.end("SIGKILL")));
-    await proxy.close();
-    rmSync(dir, { recursive: true, force: true });
-  });
-  await proxy.listen();
-  await Promise.all(members.map((member) => member.start()));
-  return members;
-}

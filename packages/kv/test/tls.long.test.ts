@@ -112,7 +112,7 @@ describe.each(TRANSPORTS)("a store with certificates, over %s", (transport) => {
     const known = connect(secure, { ca: OURS.cert, ...OURS });
     expect((await known.range({ key: KEY })).kvs).toHaveLength(1);
     const unknown = connect(secure, { ca: OURS.cert });
-    await expect(unknown.status({ timeoutMs: 500 })).rejects.toMatchObject({ name: "RpcError" });
+    await expect(unknown.status()).rejects.toThrow("the store requires a client certificate");
   });
 });
 

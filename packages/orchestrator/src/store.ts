@@ -6,6 +6,7 @@ import {
   createLogger,
   type LogRecord,
   type OptionNames,
+  seededRandom,
   silentLogger,
   unknownOptionMessage,
 } from "@sagong/base";
@@ -143,7 +144,7 @@ class MemberStore implements Store {
   client(): StoreClient {
     const clock = realClock();
     const etcd = createEtcdClient({ channels: [this.#member.memoryChannel()] }, { clock });
-    const client = createStoreClient(etcd, clock);
+    const client = createStoreClient(etcd, clock, seededRandom(randomSeed()));
     this.#clients.add(client);
     return client;
   }

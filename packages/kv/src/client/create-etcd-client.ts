@@ -40,7 +40,7 @@ import {
   WatchService,
 } from "../gen/rpc.ts";
 import { Endpoints, type RetryPolicy } from "./endpoints.ts";
-import { asEtcdError } from "./etcd-error.ts";
+import { asEtcdError, isEtcdError } from "./etcd-error.ts";
 import { FragmentAssembler } from "./fragments.ts";
 import { LeaderSearch } from "./leader-search.ts";
 import {
@@ -70,6 +70,8 @@ export interface EtcdClientOptions {
 }
 
 const WATCH_RETRY_MS = 100;
+/** Makes a member end the stream while it has no leader. A member that is cut off would stay silent. */
+const REQUIRE_LEADER = { hasleader: "true" };
 /** Number of renewals per TTL of a lease, as in clientv3. */
 const RENEWALS_PER_TTL = 3;
 
@@ -267,7 +269,8 @@ class Client implements EtcdClient {
 
   async *#watch(spec: WatchSpec, progress: ProgressRequester): AsyncGenerator<WatchBatch> {
     let next = spec.startRevision ?? 0;
-    const { signal } = spec;
+    const { signal, leaderWaitMs = Infinity } = spec;
+    let givesUpAtMs: number | undefined;
     while (!signal?.aborted) {
       const channel = this.#endpoints.current;
       const attempt = { spec, next, progress, isMoved: false };
@@ -275,6 +278,7 @@ class Client implements EtcdClient {
       try {
         for await (const response of this.#watchOnce(channel, attempt)) {
           const { header } = response;
+          givesUpAtMs = undefined;
           const events = fragments.take(response);
           if (response.fragment && events.length === 0) continue;
           // The revision in etcd's header may be ahead of the events that a slow watch has
@@ -293,6 +297,11 @@ class Client implements EtcdClient {
         if (attempt.isMoved) continue;
         if (!(error instanceof RpcError) || !isRetried(error.code)) throw asEtcdError(error);
         this.#endpoints.leave(channel);
+        if (isEtcdError(error, "noLeader")) {
+          const nowMs = this.#clock.monotonicMs();
+          givesUpAtMs ??= nowMs + leaderWaitMs;
+          if (nowMs >= givesUpAtMs) throw asEtcdError(error);
+        }
       }
       if (!attempt.isMoved) await sleep(this.#clock, WATCH_RETRY_MS, signal);
     }
@@ -335,7 +344,7 @@ class Client implements EtcdClient {
 
   async *#watchOnce(channel: Channel, attempt: WatchAttempt): AsyncGenerator<WatchResponse> {
     const { spec, next, progress } = attempt;
-    const options = spec.signal ? { signal: spec.signal } : {};
+    const options = { metadata: REQUIRE_LEADER, ...(spec.signal && { signal: spec.signal }) };
     const call = channel.duplex(WatchService.methods.watch, options);
     const create = WatchCreateRequest.create({
       key: spec.key,

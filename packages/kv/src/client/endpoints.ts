@@ -29,6 +29,9 @@ export type RetryPolicy =
 const MAX_ATTEMPTS = 100;
 const RETRY_MS = 25;
 const DEFAULT_TIMEOUT_MS = 10_000;
+/** OpenSSL's name of the TLS alert. No retry cures it. */
+const CERTIFICATE_REQUIRED = "alert certificate required";
+const NO_CERTIFICATE = `${NO_CONNECTION}. Last error: the store requires a client certificate, and none was given`;
 
 export class Endpoints {
   readonly #clock: Clock;
@@ -118,6 +121,8 @@ export class Endpoints {
         const isSlow = error.code === StatusCode.deadlineExceeded && !this.#staysWhereSlow;
         if (error.code === StatusCode.unavailable || isSlow) this.leave(channel);
         if (error.code !== StatusCode.unavailable) throw asEtcdError(error);
+        if (attempt >= this.#channels.length && error.message.includes(CERTIFICATE_REQUIRED))
+          throw new RpcError(error.code, NO_CERTIFICATE, { cause: error });
         const safe = repeat === "always" || wasNotSent(error);
         const late = this.#clock.monotonicMs() + RETRY_MS >= deadlineMs;
         if (!safe || late || attempt >= MAX_ATTEMPTS || options.signal?.aborted)

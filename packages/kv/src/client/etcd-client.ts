@@ -57,6 +57,8 @@ export interface WatchSpec {
    * that the store has been restored.
    */
   readonly repeatsLast?: boolean;
+  /** The watch fails if the members that it reaches have no leader for this time. Default: it waits. */
+  readonly leaderWaitMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -51,11 +51,13 @@ export class Queue {
   readonly #store: EtcdClient;
   readonly #prefix: Uint8Array;
   readonly #signal: AbortSignal;
+  readonly #leaderWaitMs: number | undefined;
 
-  constructor(store: EtcdClient, name: Uint8Array, signal: AbortSignal) {
+  constructor(store: EtcdClient, name: Uint8Array, signal: AbortSignal, leaderWaitMs?: number) {
     this.#store = store;
     this.#prefix = concatBytes([name, encodeUtf8("/")]);
     this.#signal = signal;
+    this.#leaderWaitMs = leaderWaitMs;
   }
 
   /** Joins the queue at its end. A lease that is already in the queue keeps its place and its value. */
@@ -77,16 +79,30 @@ export class Queue {
     return { key, lease: owner, revision: revision ?? 0, previous, header };
   }
 
-  /** Resolves when all older keys have been deleted. The caller must check whether `place` itself still exists. */
-  async waitUntilFirst({ revision }: QueueEntry): Promise<void> {
+  /**
+   * Resolves when all older keys have been deleted. The caller must check whether `place` itself
+   * still exists. `check` sees each key that the call waits for, and may throw.
+   */
+  async waitUntilFirst({ revision }: QueueEntry, check?: (key: KeyValue) => void): Promise<void> {
     for (;;) {
       const { kvs, header } = await this.#oldestOrNewest(SortOrder.DESCEND, revision - 1);
       const [before] = kvs;
       if (!before) return;
+      check?.(before);
       await this.#next(
         { key: before.key, startRevision: (header?.revision ?? 0) + 1 },
         EventType.DELETE,
       );
+    }
+  }
+
+  /** Resolves when `place` has been deleted. It is known to exist at the revision `seen`. */
+  async waitUntilGone({ key, revision }: QueueEntry, seen: number): Promise<void> {
+    for (let last = seen; ;) {
+      if (await this.#next({ key, startRevision: last + 1 }, EventType.DELETE)) return;
+      const { kvs, header } = await this.#store.range({ key }, { signal: this.#signal });
+      if (kvs[0]?.createRevision !== revision) return;
+      last = header?.revision ?? last;
     }
   }
 
@@ -155,19 +171,21 @@ export class Queue {
     }
   }
 
-  async #next(spec: WatchSpec, wanted: number): Promise<void> {
+  /** Waits for an event of this type. Resolves with false if the events have been compacted. */
+  async #next(spec: WatchSpec, wanted: number): Promise<boolean> {
     try {
       for await (const { events } of this.#watch(spec)) {
-        if (events.some(({ type }) => type === wanted)) return;
+        if (events.some(({ type }) => type === wanted)) return true;
       }
     } catch (error) {
       // The caller reads the current state again.
       if (!(error instanceof CompactedError)) throw error;
     }
+    return false;
   }
 
   async *#watch(spec: WatchSpec) {
-    yield* this.#store.watch({ ...spec, signal: this.#signal });
+    yield* this.#store.watch({ ...spec, signal: this.#signal, leaderWaitMs: this.#leaderWaitMs });
     // A watch ends only when its signal is aborted.
     throw new RpcError(StatusCode.cancelled, "context canceled");
   }

@@ -1,5 +1,5 @@
 /** Conversions between stored bytes and a program's values: text, JSON or bytes. */
-import { decodeUtf8, encodeUtf8, errorText } from "@sagong/base";
+import { checkString, decodeUtf8, encodeUtf8, errorText } from "@sagong/base";
 
 /** Converts values of one type to bytes and back. Pass it to `StoreClient.as()`. */
 export interface Codec<Value> {
@@ -8,7 +8,10 @@ export interface Codec<Value> {
 }
 
 /** Values as text (UTF-8). The default. */
-export const text: Codec<string> = { encode: encodeUtf8, decode: decodeUtf8 };
+export const text: Codec<string> = {
+  encode: (value) => encodeUtf8(checkString("value", value)),
+  decode: decodeUtf8,
+};
 
 /** Values as the stored bytes. */
 export const bytes: Codec<Uint8Array> = { encode: (value) => value, decode: (value) => value };
@@ -37,5 +40,7 @@ export function json<Value>(): Codec<Value> {
 
 /** Encodes a value. Bytes are stored unchanged, whatever the codec. */
 export function encodeWith<Value>(codec: Codec<Value>, value: Value | Uint8Array): Uint8Array {
-  return value instanceof Uint8Array ? value : codec.encode(value);
+  const encoded: unknown = value instanceof Uint8Array ? value : codec.encode(value);
+  if (encoded instanceof Uint8Array) return encoded;
+  throw new TypeError(`The encoded value is of type ${typeof encoded}, expected a Uint8Array`);
 }

@@ -1,6 +1,6 @@
 /** Connects to a store over the network, with optional TLS and authentication. */
-import { checkOptions, errorText, type OptionNames } from "@sagong/base";
-import { realClock } from "@sagong/base/real";
+import { checkOptions, errorText, type OptionNames, seededRandom } from "@sagong/base";
+import { randomSeed, realClock } from "@sagong/base/real";
 import { readAsciiFile } from "@sagong/base/text-file";
 import { createEtcdClient, type EtcdClientOptions } from "../client/index.ts";
 import { createStoreClient } from "./create-store-client.ts";
@@ -55,7 +55,7 @@ export function connectStore(options: ConnectStoreOptions = {}): StoreClient {
     },
     { clock },
   );
-  return createStoreClient(client, clock);
+  return createStoreClient(client, clock, seededRandom(randomSeed()));
 }
 
 function urlOf(text: string, scheme: string): string {

@@ -3,9 +3,17 @@
  * provides failover, safe retries and watches that continue after lost connections. Clients created
  * by `namespace()` and `as()` share its connections.
  */
-import { type Clock, concatBytes, decodeUtf8 } from "@sagong/base";
+import {
+  checkOptions,
+  type Clock,
+  concatBytes,
+  decodeUtf8,
+  type OptionNames,
+  type Random,
+} from "@sagong/base";
 import {
   namespacedClient,
+  type LeaseGrantResponse,
   type RangeRequest,
   type RangeResponse,
   SortOrder,
@@ -13,8 +21,8 @@ import {
   type EtcdClient,
 } from "../client/index.ts";
 import { EtcdAdmin, type StoreAdmin } from "./admin/store-admin.ts";
-import type { CallOptions } from "./call-options.ts";
-import { type Codec, encodeWith, text } from "./codec.ts";
+import { type CallOptions, checkChoice, refuseOtherFields } from "./call-options.ts";
+import { type Codec, text } from "./codec.ts";
 import { compareOf } from "./condition.ts";
 import { type Election, QueueElection } from "./election.ts";
 import { type Entry, entryOf } from "./entry.ts";
@@ -39,6 +47,7 @@ import type {
 } from "./store-client.ts";
 import {
   type Operation,
+  putOf,
   requestOf,
   resultOf,
   type Transaction,
@@ -47,8 +56,8 @@ import {
 import { ChangeWatch, type Watch } from "./watch.ts";
 
 /** Creates the client. Closing it also closes `client`. */
-export function createStoreClient(client: EtcdClient, clock: Clock): StoreClient {
-  return new EtcdStoreClient({ client, clock, codec: text, parent: undefined });
+export function createStoreClient(client: EtcdClient, clock: Clock, random: Random): StoreClient {
+  return new EtcdStoreClient({ client, clock, random, codec: text, parent: undefined });
 }
 
 const DEFAULT_PAGE_SIZE = 1_000;
@@ -59,10 +68,27 @@ const SORT_TARGETS: Readonly<Record<SortKey, number>> = {
   modRevision: SortTarget.MOD,
   value: SortTarget.VALUE,
 };
+const CALL_OPTIONS: OptionNames<CallOptions> = { signal: true, timeoutMs: true };
+const PUT_OPTIONS: OptionNames<PutOptions> = { ...CALL_OPTIONS, lease: true, ttl: true };
+const LIST_OPTIONS: OptionNames<ListOptions> = {
+  ...CALL_OPTIONS,
+  revision: true,
+  stale: true,
+  limit: true,
+  sortBy: true,
+  descending: true,
+};
+const WATCH_OPTIONS: OptionNames<WatchOptions> = {
+  after: true,
+  previous: true,
+  onLost: true,
+  signal: true,
+};
 
 interface StoreClientParts<Value> {
   readonly client: EtcdClient;
   readonly clock: Clock;
+  readonly random: Random;
   readonly codec: Codec<Value>;
   /** Aborted when the parent client is closed. */
   readonly parent: AbortSignal | undefined;
@@ -126,8 +152,11 @@ class EtcdStoreClient<Value> implements StoreClient<Value> {
   }
 
   async put(key: string, value: Value | Uint8Array, options: PutOptions = {}): Promise<number> {
-    const lease = options.lease?.id ?? 0n;
-    const request = { key: encodeKey("key", key), value: encodeWith(this.#codec, value), lease };
+    checkOptions("put()", options, PUT_OPTIONS);
+    const { lease, ttl } = options;
+    if (lease && ttl !== undefined) throw new TypeError("put(): expected lease or ttl, not both");
+    let request = putOf({ put: key, value, lease }, this.#codec);
+    if (ttl !== undefined) request = { ...request, lease: (await this.#grant(ttl, options)).id };
     return revisionOf((await this.#client.put(request, options)).header);
   }
 
@@ -142,6 +171,7 @@ class EtcdStoreClient<Value> implements StoreClient<Value> {
     transaction: Transaction<Do, Else, Value>,
     options?: CallOptions,
   ): Promise<TransactionResult<Do, Else, Value>> {
+    refuseOtherFields("txn()", transaction, ["if", "do", "else"]);
     const { if: conditions = [], do: success = [], else: failure = [] } = transaction;
     const { succeeded, responses, header } = await this.#client.txn(
       {
@@ -168,24 +198,26 @@ class EtcdStoreClient<Value> implements StoreClient<Value> {
     action: (transaction: SoftwareTransaction<Value>) => Promise<Result> | Result,
     options?: TransactOptions,
   ): Promise<Result> {
-    return transact(this.#client, this.#codec, action, options);
+    return transact(this.#foundation, action, options);
   }
 
   async watch(range: KeyRange, options: WatchOptions = {}): Promise<Watch<Value>> {
+    checkOptions("watch()", options, WATCH_OPTIONS);
     const { previous = false, onLost, signal } = options;
     boundsOf(range); // An invalid range fails here, and not at the first change.
     // Reads the revision first, so that the watch sees every put that follows.
-    const revision =
-      options.after ?? revisionOf((await this.#readCurrentRevision(range, signal)).header);
+    const readRevision = async (): Promise<number> =>
+      revisionOf((await this.#read(range, { limit: 1, signal }, { keysOnly: true })).header);
+    const revision = options.after ?? (await readRevision());
     const signals = [this.#closed, ...(signal ? [signal] : [])];
-    const dependencies = { client: this.#client, codec: this.#codec, signals };
+    const dependencies = { ...this.#foundation, signals, readRevision };
     return new ChangeWatch(range, { ...dependencies, revision, previous, onLost });
   }
 
   async lease(ttlSeconds: number, options?: CallOptions): Promise<Lease> {
     const { clock } = this.#foundation;
     const askedAtMs = clock.monotonicMs();
-    const { id, ttl } = await this.#client.leaseGrant({ ttl: ttlSeconds }, options);
+    const { id, ttl } = await this.#grant(ttlSeconds, options);
     const grant = { id, ttlSeconds: ttl, askedAtMs };
     return new HeldLease(grant, { client: this.#client, clock, closed: this.#closed });
   }
@@ -239,6 +271,8 @@ class EtcdStoreClient<Value> implements StoreClient<Value> {
     options: ListOptions = {},
     fields: Partial<RangeRequest> = {},
   ): Promise<RangeResponse> {
+    checkOptions("a read", options, LIST_OPTIONS);
+    checkChoice("sortBy", options.sortBy, SORT_TARGETS);
     const { revision = 0, stale = false, limit = 0, sortBy, descending = false } = options;
     const isSorted = sortBy !== undefined || descending;
     const order = descending ? SortOrder.DESCEND : SortOrder.ASCEND;
@@ -255,15 +289,16 @@ class EtcdStoreClient<Value> implements StoreClient<Value> {
     );
   }
 
-  /** The current revision, from the cheapest possible read. */
-  #readCurrentRevision(range: KeyRange, signal: AbortSignal | undefined): Promise<RangeResponse> {
-    return this.#read(range, { limit: 1, signal }, { keysOnly: true });
+  #grant(ttl: number, options: CallOptions | undefined): Promise<LeaseGrantResponse> {
+    if (!Number.isInteger(ttl))
+      throw new TypeError(`The time to live is ${String(ttl)}, expected whole seconds`);
+    return this.#client.leaseGrant({ ttl }, options);
   }
 
   #queueDependencies(): QueueDependencies {
     const lease = (ttl: number, signal?: AbortSignal): Promise<Lease> =>
       this.lease(ttl, { signal });
-    return { client: this.#client, lease };
+    return { client: this.#client, clock: this.#foundation.clock, lease };
   }
 
   #takeLock(

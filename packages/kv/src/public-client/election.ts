@@ -12,6 +12,7 @@ import {
   type QueueDependencies,
   type QueuePositionParts,
 } from "./queue-place.ts";
+import { LEADER_WAIT_MS } from "./watch.ts";
 
 /** Options of calls that only observe an election. */
 export interface ObserveOptions {
@@ -90,6 +91,7 @@ export class QueueElection<Value> implements Election<Value> {
       this.#dependencies.client,
       encodeKey("name", this.#name),
       this.#signalOf(signal),
+      LEADER_WAIT_MS,
     );
   }
 

@@ -21,9 +21,17 @@ export interface Entry<Value = string> {
 }
 
 export function entryOf<Value>(pair: KeyValue, codec: Codec<Value>): Entry<Value> {
+  const key = decodeUtf8(pair.key);
+  let value: Value;
+  try {
+    value = codec.decode(pair.value);
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    throw new SyntaxError(`${error.message} (key ${JSON.stringify(key)})`, { cause: error });
+  }
   return {
-    key: decodeUtf8(pair.key),
-    value: codec.decode(pair.value),
+    key,
+    value,
     bytes: pair.value,
     version: pair.version,
     createRevision: pair.createRevision,

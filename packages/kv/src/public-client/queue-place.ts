@@ -3,8 +3,9 @@
  * key is first. The key is attached to a lease and disappears with it. `etcdctl lock`, `etcdctl
  * elect` and clientv3 use the same queues.
  */
-import { decodeUtf8 } from "@sagong/base";
-import { leave, Queue, type EtcdClient, type JoinResult } from "../client/index.ts";
+import { checkOptions, type Clock, decodeUtf8, type OptionNames, sleep } from "@sagong/base";
+import { RpcError, StatusCode } from "@sagong/rpc";
+import { leave, Queue, type EtcdClient, type JoinResult, type KeyValue } from "../client/index.ts";
 import type { Condition } from "./condition.ts";
 import { encodeKey } from "./key-range.ts";
 import type { Lease } from "./lease.ts";
@@ -19,6 +20,8 @@ export interface HoldOptions {
   readonly lease?: number | Lease | undefined;
   /** Cancels the waiting: the call rejects with the signal's reason. Default: wait without a limit. */
   readonly signal?: AbortSignal | undefined;
+  /** Limits the waiting: the call then rejects with an `RpcError` whose code is `deadlineExceeded`. */
+  readonly timeoutMs?: number | undefined;
 }
 
 /**
@@ -37,13 +40,14 @@ export interface Held extends AsyncDisposable {
   readonly isHeld: Condition<never>;
   /**
    * Aborted when the place is lost or may be lost. The signal's reason says whether the place was
-   * released or its lease ended.
+   * released, its key was deleted, or its lease ended.
    */
   readonly lost: AbortSignal;
 }
 
 export interface QueueDependencies {
   readonly client: EtcdClient;
+  readonly clock: Clock;
   readonly lease: (ttlSeconds: number, signal: AbortSignal | undefined) => Promise<Lease>;
 }
 
@@ -55,6 +59,8 @@ export interface QueuePositionParts {
   /** Whether the lease is revoked together with the place. */
   readonly isOwnLease: boolean;
 }
+
+const RETRY_MS = 1_000;
 
 export class HeldQueuePosition implements Held {
   readonly lost: AbortSignal;
@@ -78,9 +84,23 @@ export class HeldQueuePosition implements Held {
     return [this.key, "createRevision", "=", this.revision];
   }
 
-  async release(): Promise<void> {
+  /** Aborts `lost` when the key is deleted after the revision `seen`. Never rejects. */
+  async followKey(name: Uint8Array, seen: number, clock: Clock): Promise<void> {
+    const { client, place } = this.parts;
+    while (!this.lost.aborted) {
+      try {
+        await new Queue(client, name, this.lost).waitUntilGone(place, seen);
+        await this.release(`its key ${this.key} was deleted`);
+      } catch {
+        // While the store cannot be asked, the lease alone limits the place.
+        await sleep(clock, RETRY_MS, this.lost);
+      }
+    }
+  }
+
+  async release(why = "it was given up"): Promise<void> {
     if (this.#given.signal.aborted) return;
-    this.#given.abort(new Error("it was given up"));
+    this.#given.abort(new Error(why));
     const { client, place, lease, isOwnLease } = this.parts;
     if (isOwnLease) await lease.revoke();
     else await leave(client, place);
@@ -102,31 +122,56 @@ interface QueueRequest extends HoldOptions {
 }
 
 const DEFAULT_TTL = 10;
+const OPTIONS: OptionNames<HoldOptions> = { lease: true, signal: true, timeoutMs: true };
 
 /** Joins the queue `name`, and resolves once this program is first in the queue. */
 export async function acquireQueuePosition<Kind extends HeldQueuePosition>(
   make: (parts: QueuePositionParts) => Kind,
-  { client, lease: grant }: QueueDependencies,
-  { name, value, waits, lease: given = DEFAULT_TTL, signal }: QueueRequest,
+  { client, clock, lease: grant }: QueueDependencies,
+  { name, value, waits, ...options }: QueueRequest,
 ): Promise<Kind | undefined> {
+  checkOptions(`Cannot hold "${name}"`, options, OPTIONS);
+  const { lease: given = DEFAULT_TTL, signal, timeoutMs } = options;
   const prefix = encodeKey("name", name);
+  const late = new AbortController();
+  const giveUp = (): void =>
+    late.abort(
+      new RpcError(StatusCode.deadlineExceeded, `Cannot hold "${name}" within ${timeoutMs} ms`),
+    );
+  // A key without a lease never leaves the queue.
+  const refuseForeign = ({ key, lease }: KeyValue): void => {
+    if (lease !== 0n) return;
+    throw new Error(
+      `Cannot hold "${name}": the key ${decodeUtf8(key)} would block it for ever, expected only locks and candidates below ${name}/. Choose another name`,
+    );
+  };
+  const timer = timeoutMs === undefined ? undefined : clock.schedule(timeoutMs, giveUp);
   const isOwnLease = typeof given === "number";
-  const lease = isOwnLease ? await grant(given, signal) : given;
-  const waiting = AbortSignal.any([lease.ended, ...(signal ? [signal] : [])]);
+  let waiting = AbortSignal.any([late.signal, ...(signal ? [signal] : [])]);
+  let lease: Lease | undefined;
   let held: Kind | undefined;
   try {
+    lease = isOwnLease ? await grant(given, waiting) : given;
+    waiting = AbortSignal.any([lease.ended, waiting]);
     const queue = new Queue(client, prefix, waiting);
     const place = await queue.join(lease.id, value);
     held = make({ client, place, lease, isOwnLease });
-    if (waits) await queue.waitUntilFirst(place);
-    const { kv: first } = await queue.first();
-    if (first?.createRevision === place.revision) return held;
+    if (waits) await queue.waitUntilFirst(place, refuseForeign);
+    const { kv: first, header } = await queue.first();
+    if (first?.createRevision === place.revision) {
+      void held.followKey(prefix, header?.revision ?? place.revision, clock);
+      return held;
+    }
     if (waits) throw new Error(`Cannot hold "${name}": its key ${held.key} was deleted`);
+    if (first) refuseForeign(first);
   } catch (error) {
+    const cause: unknown = waiting.aborted ? waiting.reason : error;
     // Ignore cleanup errors: the key disappears with its lease anyway, and the caller needs the
     // original error.
-    await (held?.release() ?? (isOwnLease ? lease.revoke() : undefined))?.catch(() => undefined);
-    throw waiting.aborted ? waiting.reason : error;
+    await (held?.release() ?? (isOwnLease ? lease?.revoke() : undefined))?.catch(() => undefined);
+    throw cause;
+  } finally {
+    timer?.cancel();
   }
   await held.release();
   return undefined;

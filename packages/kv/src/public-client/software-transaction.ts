@@ -3,7 +3,16 @@
  * alone. Writes are collected and committed together at the end, if the data that was read is
  * unchanged. Otherwise the code runs again.
  */
+import {
+  checkOptions,
+  type Clock,
+  delay,
+  type OptionNames,
+  type Random,
+  randomFraction,
+} from "@sagong/base";
 import { EtcdError, type EtcdClient } from "../client/index.ts";
+import { checkChoice } from "./call-options.ts";
 import type { Codec } from "./codec.ts";
 import { compareOf, type Condition, key as keyIs } from "./condition.ts";
 import { type Entry, entryOf } from "./entry.ts";
@@ -62,20 +71,45 @@ export class ConflictError extends Error {
 }
 
 const DEFAULT_ATTEMPTS = 100;
+/** The random pause after a conflict doubles up to this many times the duration of a commit. */
+const MAX_PAUSE_COMMITS = 256;
+const MAX_PAUSE_MS = 5_000;
+const OPTIONS: OptionNames<TransactOptions> = { isolation: true, attempts: true, signal: true };
+/** Whether all reads of a level see the same revision. */
+const IS_ONE_MOMENT: Readonly<Record<Isolation, boolean>> = {
+  "serializable-snapshot": true,
+  serializable: true,
+  "repeatable-reads": false,
+  "read-committed": false,
+};
+
+interface TransactDependencies<Value> {
+  readonly client: EtcdClient;
+  readonly codec: Codec<Value>;
+  readonly clock: Clock;
+  readonly random: Random;
+}
 
 export async function transact<Value, Result>(
-  client: EtcdClient,
-  codec: Codec<Value>,
+  { client, codec, clock, random }: TransactDependencies<Value>,
   action: (transaction: SoftwareTransaction<Value>) => Promise<Result> | Result,
   options: TransactOptions = {},
 ): Promise<Result> {
   const { isolation = "serializable-snapshot", attempts = DEFAULT_ATTEMPTS, signal } = options;
+  checkOptions("transact()", options, OPTIONS);
+  checkChoice("isolation", isolation, IS_ONE_MOMENT);
+  let pauseMs = 0;
   for (let attempt = 1; attempt <= attempts; attempt++) {
+    // Without a pause, rivals repeat their attempts together, and only one wins each round.
+    if (pauseMs > 0) await delay(clock, pauseMs * randomFraction(random), signal);
     signal?.throwIfAborted();
     const transaction = new Attempt(client, codec, { isolation, signal });
     try {
       const result = await action(transaction);
+      const beganMs = clock.monotonicMs();
       if (await transaction.commit()) return result;
+      const commits = Math.min(2 ** (attempt - 1), MAX_PAUSE_COMMITS);
+      pauseMs = Math.min(commits * (clock.monotonicMs() - beganMs), MAX_PAUSE_MS);
     } catch (error) {
       // The revision that the transaction reads was compacted. The next attempt reads a newer one.
       if (!(error instanceof EtcdError) || error.reason !== "compacted") throw error;
@@ -155,7 +189,7 @@ class Attempt<Value> implements SoftwareTransaction<Value> {
   }
 
   get #isOneMoment(): boolean {
-    return this.#isolation === "serializable" || this.#isolation === "serializable-snapshot";
+    return IS_ONE_MOMENT[this.#isolation];
   }
 
   async #conditions(): Promise<Condition<Value>[]> {

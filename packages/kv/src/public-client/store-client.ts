@@ -46,6 +46,8 @@ export interface ScanOptions extends ReadOptions {
 export interface PutOptions extends CallOptions {
   /** The key is deleted when this lease ends. */
   readonly lease?: { readonly id: bigint } | undefined;
+  /** The key is deleted after this many seconds, unless it is written again. Excludes `lease`. */
+  readonly ttl?: number | undefined;
 }
 
 /** Options of `watch()`. */
@@ -59,8 +61,9 @@ export interface WatchOptions {
   readonly previous?: boolean | undefined;
   /**
    * Called if the store was compacted before some changes were read. Use this callback to reload
-   * the current state. The watch awaits the callback, then continues after the lost changes. By
-   * default, the watch throws `CompactedError`.
+   * the current state. The watch awaits the callback. Of the changes up to then, it yields only
+   * the last one of each key, so that the reloaded state never goes back. By default,
+   * the watch throws `CompactedError`.
    */
   readonly onLost?: ((lost: LostChanges) => Promise<void> | void) | undefined;
   /** Ends the watch. */

@@ -9,6 +9,7 @@ import {
   type RequestOp,
   type ResponseOp,
 } from "../client/index.ts";
+import { refuseOtherFields } from "./call-options.ts";
 import { type Codec, encodeWith } from "./codec.ts";
 import type { Condition } from "./condition.ts";
 import { type Entry, entryOf } from "./entry.ts";
@@ -74,20 +75,28 @@ export type TransactionResult<
       readonly results: OperationResults<Else, Value>;
     };
 
+export function putOf<Value>(
+  { put: key, value, lease }: Extract<Operation<Value>, { readonly put: string }>,
+  codec: Codec<Value>,
+): Pick<PutRequest, "key" | "value" | "lease"> {
+  const id: unknown = lease === undefined ? 0n : lease?.id; // JavaScript callers have no type check.
+  if (typeof id !== "bigint")
+    throw new TypeError(`lease is of type ${typeof lease}, expected the result of store.lease()`);
+  return { key: encodeKey("key", key), value: encodeWith(codec, value), lease: id };
+}
+
 export function requestOf<Value>(operation: Operation<Value>, codec: Codec<Value>): RequestOp {
   if ("put" in operation) {
-    const { put: key, value, lease } = operation;
-    const request = {
-      key: encodeKey("put", key),
-      value: encodeWith(codec, value),
-      lease: lease?.id ?? 0n,
-    };
+    refuseOtherFields("put", operation, ["put", "value", "lease"]);
+    const request = putOf(operation, codec);
     return { request: { kind: "requestPut", value: PutRequest.create(request) } };
   }
   if ("delete" in operation) {
+    refuseOtherFields("delete", operation, ["delete"]);
     const value = DeleteRangeRequest.create(boundsOf(operation.delete));
     return { request: { kind: "requestDeleteRange", value } };
   }
+  refuseOtherFields("an operation", operation, "get" in operation ? ["get"] : ["list", "limit"]);
   const range =
     "get" in operation
       ? boundsOf(operation.get)

@@ -1,5 +1,5 @@
 /** Watches: a stream of key changes. */
-import { decodeUtf8 } from "@sagong/base";
+import { type Clock, decodeUtf8, type Timer } from "@sagong/base";
 import { CompactedError, type Event, EventType, type EtcdClient } from "../client/index.ts";
 import type { Codec } from "./codec.ts";
 import { type Entry, entryOf } from "./entry.ts";
@@ -30,7 +30,8 @@ export interface LostChanges {
 /**
  * Yields every change from a given revision onward, in order and exactly once, even after lost
  * connections. To stop, use `break`, call `stop()` or abort the `signal` option. Without `onLost`,
- * throws `CompactedError` if the store was compacted before some changes were read.
+ * throws `CompactedError` if the store was compacted before some changes were read. Throws
+ * `EtcdError` if the members that it reaches have no leader for ten seconds.
  */
 export interface Watch<Value = string> extends AsyncIterable<Change<Value>>, Disposable {
   /**
@@ -44,11 +45,18 @@ export interface Watch<Value = string> extends AsyncIterable<Change<Value>>, Dis
 export interface WatchDependencies<Value> {
   readonly client: EtcdClient;
   readonly codec: Codec<Value>;
+  readonly clock: Clock;
+  /** Reads the store's current revision. */
+  readonly readRevision: () => Promise<number>;
   readonly revision: number;
   readonly previous: boolean;
   readonly onLost: ((lost: LostChanges) => Promise<void> | void) | undefined;
   readonly signals: readonly AbortSignal[];
 }
+
+/** Time after which a watch fails on members without a leader. A call waits as long by default. */
+export const LEADER_WAIT_MS = 10_000;
+const PROGRESS_EVERY_MS = 50;
 
 export class ChangeWatch<Value> implements Watch<Value> {
   readonly revision: number;
@@ -77,28 +85,58 @@ export class ChangeWatch<Value> implements Watch<Value> {
   }
 
   async *#watchWithRecovery(): AsyncGenerator<Change<Value>> {
-    const { onLost, signals } = this.#dependencies;
+    const { onLost, signals, readRevision } = this.#dependencies;
     const signal = AbortSignal.any([this.#stop.signal, ...signals]);
     let next = this.revision + 1;
+    let reloaded = 0;
     while (!signal.aborted) {
       try {
-        yield* this.#watchFrom(next, signal);
+        yield* this.#watchFrom(next, reloaded, signal);
       } catch (error) {
         if (!(error instanceof CompactedError) || !onLost) throw error;
         next = error.compactRevision;
         await onLost({ from: error.wantedRevision, to: next });
+        if (!signal.aborted) reloaded = await readRevision();
       }
     }
   }
 
-  async *#watchFrom(startRevision: number, signal: AbortSignal): AsyncGenerator<Change<Value>> {
-    const { client, previous: prevKv, codec } = this.#dependencies;
+  /**
+   * The caller may already have the state of the revision `reloaded`. Up to there, only the last
+   * change of each key is yielded.
+   */
+  async *#watchFrom(
+    startRevision: number,
+    reloaded: number,
+    signal: AbortSignal,
+  ): AsyncGenerator<Change<Value>> {
+    const { client, clock, previous: prevKv, codec } = this.#dependencies;
     const spec = { ...boundsOf(this.#range), startRevision, prevKv, signal };
-    for await (const { events } of client.watch(spec)) {
-      for (const event of events) {
-        const change = changeOf(event, codec);
-        if (change) yield change;
+    const watch = client.watch({ ...spec, leaderWaitMs: LEADER_WAIT_MS });
+    let last =
+      reloaded >= startRevision ? new Map<string | Change<Value>, Change<Value>>() : undefined;
+    let asking: Timer | undefined;
+    // If the last revisions changed other keys, only a report of progress shows their end.
+    const ask = (): void => {
+      watch.requestProgress();
+      asking = clock.schedule(PROGRESS_EVERY_MS, ask);
+    };
+    if (last) ask();
+    try {
+      for await (const { events, revision } of watch) {
+        for (const event of events) {
+          const change = changeOf(event, codec);
+          if (!change) continue;
+          if (!last) yield change;
+          else last.set(change.revision > reloaded ? change : change.key, change);
+        }
+        if (!last || revision < reloaded) continue;
+        asking?.cancel();
+        yield* [...last.values()].toSorted((a, b) => a.revision - b.revision);
+        last = undefined;
       }
+    } finally {
+      asking?.cancel();
     }
   }
 }

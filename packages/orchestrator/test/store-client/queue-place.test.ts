@@ -1,6 +1,6 @@
 /** Tests locks and elections: queue order, and what happens to earlier holders. */
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
-import type { StoreClient } from "../../src/client/index.ts";
+import { StatusCode, type StoreClient } from "../../src/client/index.ts";
 import { startStore, type Store } from "../../src/store.ts";
 
 let server: Store;
@@ -46,6 +46,23 @@ describe("lock()", () => {
     await waitForKeyCount("report", 1);
   });
 
+  it("gives up after timeoutMs, and leaves the queue", async () => {
+    await using _held = await store.lock("report");
+    await expect(store.lock("report", { timeoutMs: 200 })).rejects.toMatchObject({
+      code: StatusCode.deadlineExceeded,
+    });
+    await waitForKeyCount("report", 1);
+  });
+
+  it.each(["lock", "tryLock"] as const)(
+    "%s() names a key that would block for ever",
+    async (take) => {
+      await store.put("orders/1", "tea");
+      await expect(store[take]("orders")).rejects.toThrow("the key orders/1 would block it");
+      await waitForKeyCount("orders", 1);
+    },
+  );
+
   it("does not revoke a lease that the caller provided", async () => {
     await using lease = await store.lease(60);
     const lock = await store.lock("report", { lease });
@@ -87,6 +104,13 @@ describe("election()", () => {
     stop.abort();
     await watching;
     await grace.resign();
+  });
+
+  it("tells a leader that its key was deleted, also after a compaction", async () => {
+    const ada = await store.election("boss").campaign("ada", { lease: 600 });
+    await store.compact(await store.put("other", "1"));
+    await store.delete(ada.key);
+    await vi.waitFor(() => expect(String(ada.lost.reason)).toContain("was deleted"), 10_000);
   });
 
   it("updates the leader's value when the same lease campaigns again", async () => {

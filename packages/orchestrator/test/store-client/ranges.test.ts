@@ -1,5 +1,5 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { key, type StoreClient } from "../../src/client/index.ts";
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
+import { bytes, json, key, type StoreClient } from "../../src/client/index.ts";
 import { startStore, type Store } from "../../src/store.ts";
 
 let server: Store;
@@ -56,6 +56,51 @@ describe("StoreClient", () => {
       break;
     }
     expect(lost).toEqual([{ from: first + 1, to: last }]);
+  });
+
+  it("watch() never takes the state that onLost has read back", async () => {
+    const after = await store.put("k/a", "1");
+    await store.put("k/a", "2");
+    await store.compact(await store.put("k/a", "3"));
+    for (const value of ["4", "5"]) await store.put("k/a", value);
+    await store.put("k/b", "old");
+    await store.delete("k/b");
+    await store.put("other", "only a report of progress passes this");
+    const seen: unknown[] = [];
+    const onLost = async () => void seen.push(await store.get("k/a"));
+    for await (const { value } of await store.watch({ prefix: "k/" }, { after, onLost })) {
+      if (seen.push(value) === 3) for (const next of ["6", "7"]) await store.put("k/a", next);
+      if (value === "7") break;
+    }
+    expect(seen).toEqual(["5", "5", undefined, "6", "7"]);
+  });
+
+  it("put() with a ttl attaches a lease that nobody renews", async () => {
+    await store.put("k", "1", { ttl: 1 });
+    await vi.waitFor(async () => expect(await store.get("k")).toBeUndefined(), 20_000);
+  }, 30_000);
+
+  it.each([
+    [(s) => s.put("k", undefined), "value is undefined, expected a string"],
+    [(s) => s.put("k", { a: 1 }), "value is of type object, expected a string"],
+    [(s) => s.as(bytes).put("k", "text"), "expected a Uint8Array"],
+    [(s) => s.put("k", "1", { lease: 10 }), "lease is of type number"],
+    [(s) => s.put("k", "1", { leas: {} }), 'unknown option "leas"'],
+    [(s) => s.put("k", "1", { ttl: "5s" }), "The time to live is 5s"],
+    // oxlint-disable-next-line unicorn/no-thenable -- A user's mistake.
+    [(s) => s.txn({ if: [], then: [{ put: "k", value: "1" }] }), 'unknown field "then"'],
+    [(s) => s.txn({ do: [{ put: "k", value: "1", ttl: 5 }] }), 'unknown field "ttl"'],
+    [(s) => s.txn({ do: [{ delete: "k", prefix: true }] }), 'unknown field "prefix"'],
+    [(s) => s.list("k", { sortBy: "age" }), 'sortBy is "age"'],
+    [(s) => s.transact(() => {}, { isolation: "strict" }), 'isolation is "strict"'],
+    [(s) => s.lock("k", { timeout: 5 }), 'unknown option "timeout"'],
+  ])("a call that would ignore or garble its input throws: %#", async (call, text) => {
+    await expect(call(store)).rejects.toThrow(text);
+    expect(await store.count({ prefix: "k" })).toBe(0);
+  });
+
+  it("a value that is not JSON is named by its key", async () => {
+    await expect(store.as(json()).list({ prefix: "b/" })).rejects.toThrow('(key "b/1")');
   });
 
   it("key() builds transaction conditions", async () => {

@@ -91,3 +91,10 @@ describe("transact()", () => {
     expect(await store.get("a")).toBe("1");
   });
 });
+
+it("200 transactions on one key all succeed", { timeout: 60_000 }, async () => {
+  const add = () =>
+    store.transact(async (tx) => tx.put("a", String(Number(await tx.get("a")) + 1)));
+  await Promise.all(Array.from({ length: 200 }, add));
+  expect(await store.get("a")).toBe("201");
+});

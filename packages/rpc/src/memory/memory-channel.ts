@@ -272,7 +272,7 @@ class MemoryChannel implements LocalChannel {
     const { metadata, peer, isInProcess = false, peerIdentity } = this.#caller;
     const call = {
       signal: controller.signal,
-      metadata: options.metadata ?? metadata,
+      metadata: { ...metadata, ...options.metadata },
       peer,
       isInProcess,
       peerIdentity,

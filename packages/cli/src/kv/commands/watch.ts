@@ -60,7 +60,7 @@ async function openWatch(
   signal: AbortSignal,
 ): Promise<StoreWatch> {
   const client = await session.client();
-  return client.watch({ ...spec, signal });
+  return client.watch({ ...spec, signal, leaderWaitMs: session.callOptions.timeoutMs });
 }
 
 /**
