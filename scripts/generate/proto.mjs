@@ -1,8 +1,9 @@
 // @ts-check
 /**
  * Generates TypeScript codecs from the .proto files. Each message has an interface and a
- * `MessageType`, and each service has a descriptor. protobufjs parses the files and is not needed
- * at run time. Returns path → text and writes nothing.
+ * `MessageType`, and each service has a descriptor. Frequent messages get straight-line read and
+ * write functions, and the others a table for a shared codec. protobufjs parses the files and is
+ * not needed at run time. Returns path → text and writes nothing.
  */
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -33,10 +34,20 @@ const MODULES = {
 };
 
 /**
- * Protocols of a node's runtime and plug-ins. Their calls are rare, so each message is only a table
- * of its fields. All other messages get straight-line read and write functions.
+ * .proto file → names of the messages that are coded for each request, entry, key or block. These
+ * get their own functions.
  */
-const TABLE_FILES = /^(?:cri|csi|kubelet)\//;
+const FREQUENT_MESSAGES = {
+  "mvccpb/kv.proto": /./,
+  "etcdserverpb/rpc.proto": /^(Re(quest|sponse)|Range|Put|DeleteRange|Compare|Txn|Watch|Lease)/,
+  "sagong/store.proto":
+    /^(Request|Internal|Served|Lease|Applied|Index|Directory|BackupRecord|FollowStep|Copied)/,
+  "sagong/takeover.proto": /^(Wal|Any|V3)/,
+  "sagong/raft.proto": /./,
+  "sagong/object.proto": /./,
+  // The agent lists containers and sandboxes each second, if the runtime sends no events.
+  "cri/runtime.proto": /^(Container|PodSandbox|KeyValue|ImageSpec)(Metadata)?$/,
+};
 
 /**
  * Fields that are bigints. All other 64-bit fields (revisions, versions, sizes, indexes, terms) are
@@ -119,13 +130,10 @@ function ownTypes(root, filename) {
 /** @param {string} a @param {string} b */
 const byText = (a, b) => (a < b ? -1 : a > b ? 1 : 0);
 
-function importsText({ file, imports, uses }, own) {
+function importsText({ imports, uses }, own) {
   const runtime = [...uses].toSorted(byText);
   if (own.services.length > 0) runtime.push("type MethodDescriptor");
-  if (TABLE_FILES.test(file)) runtime.push("type MessageType", "tableMessage");
-  else if (own.messages.length > 0) {
-    runtime.push("type MessageType", "messageType", "type Reader", "type Writer");
-  }
+  if (own.messages.length > 0) runtime.push("type MessageType");
   let text = "";
   if (uses.has("EMPTY_BYTES")) text += `import { EMPTY_BYTES } from "@sagong/base";\n`;
   const names = runtime.filter((name) => name !== "EMPTY_BYTES");
@@ -157,27 +165,33 @@ function messageText(message, context) {
     (member) => `  readonly ${member.name}: ${memberType(member, context)};\n`,
   );
   const type = `export interface ${name} {\n${fields.join("")}}\n`;
-  if (TABLE_FILES.test(context.file)) return `${type}\n${tableText(message, members, context)}`;
+  const head = (define) =>
+    `export const ${name}: MessageType<${name}> = ${define}("${message.fullName.slice(1)}", `;
+  if (!FREQUENT_MESSAGES[context.file]?.test(name)) {
+    context.uses.add("tableMessage");
+    const rows = members.map((member) => `  ${member.name}: ${rowsText(member, context)},\n`);
+    return `${type}\n${head("tableMessage")}() => ({\n${rows.join("")}}));\n`;
+  }
+  for (const used of ["messageType", "type Reader", "type Writer"]) context.uses.add(used);
   return [
     type,
     createText(name, members, context),
     writeText(name, members, context),
     readText(name, members, context),
-    `export const ${name}: MessageType<${name}> = messageType("${message.fullName.slice(1)}", {\n` +
-      `  create: create${name},\n  write: write${name},\n  read: read${name},\n});\n`,
+    `${head("messageType")}{\n  create: create${name},\n  write: write${name},\n  read: read${name},\n});\n`,
   ].join("\n");
 }
 
-function tableText(message, members, context) {
-  const rows = members.map(({ name, field, oneof, optional }) => {
-    if (oneof || optional || field.map) {
-      throw new Error(`${message.fullName}.${name}: a table has no oneofs, optionals or maps yet`);
-    }
+/** A member's entry in the table of `tableMessage()`. */
+function rowsText(member, context) {
+  const row = (field) => {
+    if (field.map) throw new Error(`${field.fullName}: maps are not generated yet`);
     const type = isMessage(field) ? valueType(field, context) : `"${scalarOf(field).call}"`;
-    return `  ${name}: [${field.id}, ${type}${field.repeated ? `, "repeated"` : ""}],\n`;
-  });
-  const name = typeName(message);
-  return `export const ${name}: MessageType<${name}> = tableMessage<${name}>("${message.fullName.slice(1)}", () => ({\n${rows.join("")}}));\n`;
+    const label = field.repeated ? `, "repeated"` : member.optional ? `, "optional"` : "";
+    return `[${field.id}, ${type}${label}]`;
+  };
+  if (!member.oneof) return row(member.field);
+  return `{ ${member.fields.map((field) => `${camel(field.name)}: ${row(field)}`).join(", ")} }`;
 }
 
 /** Fields in order. The fields of a oneof form one member. */

@@ -12,6 +12,11 @@ interface Tree {
   readonly ports: readonly number[];
   readonly words: readonly string[];
   readonly first: Tree | undefined;
+  readonly limit: number | undefined;
+  readonly choice:
+    | { readonly kind: "flag"; readonly value: boolean }
+    | { readonly kind: "count"; readonly value: number }
+    | undefined;
   readonly others: readonly Tree[];
 }
 
@@ -23,6 +28,8 @@ const Tree: MessageType<Tree> = tableMessage<Tree>("test.Tree", () => ({
   ports: [5, "int32", "repeated"],
   words: [6, "string", "repeated"],
   first: [7, Tree],
+  limit: [10, "uint32", "optional"],
+  choice: { flag: [11, "bool"], count: [12, "uint32"] },
   others: [1000, Tree, "repeated"],
 }));
 
@@ -65,6 +72,12 @@ describe("tableMessage()", () => {
 
   it("writes no field that has its default", () => {
     expect(Tree.encode(Tree.create({ data: new Uint8Array(0) }))).toHaveLength(0);
+  });
+
+  it("writes a zero that is optional, or selected in a oneof", () => {
+    const tree = Tree.create({ limit: 0, choice: { kind: "count", value: 0 } });
+    expect([...Tree.encode(tree)]).toEqual([80, 0, 96, 0]);
+    expect(Tree.decode(Tree.encode(tree))).toEqual(tree);
   });
 
   it("reads repeated numbers both packed and one by one", () => {
