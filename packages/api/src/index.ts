@@ -13,6 +13,7 @@ export {
   HISTORY_START,
   forbidden,
   ifFound,
+  ignoreApiError,
   internalError,
   invalid,
   invalidOptions,

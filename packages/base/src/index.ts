@@ -70,11 +70,12 @@ export { isPromise } from "./is-promise.ts";
 export { isRecord, recordOrEmpty } from "./is-record.ts";
 export { jsonBrackets } from "./json-brackets.ts";
 export { limitJsonDepth } from "./limit-json-depth.ts";
+export { tryParseJson } from "./try-parse-json.ts";
 export { addToGroup } from "./add-to-group.ts";
 export { pushAll } from "./push-all.ts";
 export { MinHeap } from "./min-heap.ts";
 // System errors
-export { hasCode } from "./error-code.ts";
+export { hasCode, ifExists, ifExistsSync, ignoreCodes } from "./error-code.ts";
 // Local HTTP ports
 export { websiteRefusal } from "./website-refusal.ts";
 // Disk space

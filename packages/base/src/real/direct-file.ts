@@ -169,5 +169,5 @@ export class DirectFile {
 }
 
 function isUnsupportedError(error: unknown): boolean {
-  return hasCode(error, "EINVAL") || hasCode(error, "EOPNOTSUPP");
+  return hasCode(error, "EINVAL", "EOPNOTSUPP");
 }

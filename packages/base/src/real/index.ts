@@ -24,6 +24,7 @@ export {
   removeTree,
   removeTreeSync,
 } from "./remove-tree.ts";
+export { tryReadText } from "./try-read-text.ts";
 export { readStream } from "./read-stream.ts";
 export { waitForDrain, waitUntilClosed } from "./stream-waits.ts";
 export { replaceFile, replaceFileDurably, replaceSharedFile } from "./platform/replace-file.ts";

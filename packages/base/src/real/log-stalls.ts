@@ -1,8 +1,8 @@
 /** Logs stalls of the event loop, with figures that tell a busy machine from a busy process. */
-import { readFileSync } from "node:fs";
 import { type Clock, untilNextPeriod } from "../clock.ts";
 import type { Logger } from "../logger.ts";
 import { backgroundClock } from "./real-clock.ts";
+import { tryReadText } from "./try-read-text.ts";
 
 const CHECK_MS = 500;
 /** The interval for a process that has used less than `QUIET_SHARE` of a processor. */
@@ -51,10 +51,7 @@ export function logStalls(
 }
 
 function readCpuTimes(): CpuTimes | undefined {
-  try {
-    const [runNs, waitNs] = readFileSync(SCHEDULER_STATS, "latin1").split(" ");
-    return { cpuMs: Number(runNs) / 1e6, cpuWaitMs: Number(waitNs) / 1e6 };
-  } catch {
-    return undefined; // Only Linux has the file, and the process may have no descriptor left.
-  }
+// Only Linux has the file, and the process may have no descriptor left.
+const [runNs, waitNs] = tryReadText(SCHEDULER_STATS, "latin1")?.split(" ") ?? [];
+return runNs === undefined ? undefined : { cpuMs: Number(runNs) / 1e6, cpuWaitMs: Number(waitNs) / 1e6 };
 }

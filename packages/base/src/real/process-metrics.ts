@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import type { Clock } from "../clock.ts";
 import type { MetricsRegistry } from "../metrics.ts";
+import { tryReadText } from "./try-read-text.ts";
 
 export function registerProcessMetrics(registry: MetricsRegistry, clock: Clock): void {
   const gauge = (name: string, help: string, value: () => number): void =>
@@ -62,10 +63,7 @@ function countOpenFiles(): number {
  * it.
  */
 export function openFilesMax(): number | undefined {
-  try {
-    const limits = readFileSync("/proc/self/limits", "latin1");
-    return Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Infinity);
-  } catch {
-    return undefined;
-  }
+const limits = tryReadText("/proc/self/limits", "latin1");
+if (limits === undefined) return undefined;
+return Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Infinity);
 }

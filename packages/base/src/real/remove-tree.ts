@@ -5,7 +5,7 @@
  */
 import { lstatSync, realpathSync, rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { hasCode } from "@sagong/base";
+import { ifExistsSync } from "../error-code.ts";
 import { MOUNT_INFO, mountsBelow } from "./mount-table.ts";
 
 /** Removes a file, link or folder, if it exists. Throws and removes nothing if it holds a mount. */
@@ -67,10 +67,5 @@ function removeTree(folder) {
 
 /** Undefined unless the path is a folder. A removal does not follow a link. */
 function findRealFolder(path: string): string | undefined {
-  try {
-    return lstatSync(path).isDirectory() ? realpathSync.native(path) : undefined;
-  } catch (error) {
-    if (hasCode(error, "ENOENT")) return undefined;
-    throw error;
-  }
+  return ifExistsSync(() => lstatSync(path).isDirectory() ? realpathSync.native(path) : undefined);
 }

@@ -86,7 +86,7 @@ export class SocketWriter {
 
   /** Destroys the socket, unless the error only says that the kernel has no room at the moment. */
   #destroyOnFailure(error: unknown): boolean {
-    if (hasCode(error, "EAGAIN") || hasCode(error, "ENOBUFS")) return false;
+    if (hasCode(error, "EAGAIN", "ENOBUFS")) return false;
     this.#socket.destroy(error instanceof Error ? error : new Error(String(error)));
     return true;
   }

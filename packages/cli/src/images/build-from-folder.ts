@@ -2,6 +2,7 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { withBuildFolder, withoutCredentials } from "@sagong/apps/project";
+import { tryParseJson } from "@sagong/base";
 import type { Command } from "@sagong/base/terminal";
 import {
   buildImage,
@@ -109,12 +110,8 @@ function parseCommandFlag(text: string): readonly string[] {
     if (words) return words;
     throw new InvalidArgumentError("Expected words, in which each quote ends.");
   }
-  try {
-    const words: unknown = JSON.parse(text);
-    if (Array.isArray(words) && words.every((word) => typeof word === "string")) return words;
-  } catch {
-    // The error is thrown below.
-  }
+  const words = tryParseJson(text);
+if (Array.isArray(words) && words.every((word) => typeof word === "string")) return words;
   throw new InvalidArgumentError(
     `Expected words, or a JSON list of strings such as ["/bin/web", "--port"].`,
   );

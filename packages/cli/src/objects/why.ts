@@ -10,7 +10,7 @@ import { isTransient } from "@sagong/insight/state";
 import { groupIncidents } from "@sagong/insight/incidents";
 import { type Answer, mergeSimilarAnswers } from "@sagong/insight/why";
 import * as common from "../session/common-options.ts";
-import { ApiError, isApiError } from "@sagong/api";
+import { ApiError, ignoreApiError, isApiError } from "@sagong/api";
 import { type Command, EXIT_PROBLEM, styleOf } from "@sagong/base/terminal";
 import { similarCommand } from "../similar-command.ts";
 import {
@@ -249,10 +249,7 @@ async function withNotFoundHint(
   session: Pick<Session, "calls">,
 ): Promise<unknown> {
   if (!isApiError(error, "NotFound")) return error;
-  const hint = await hintFor(object, session).catch((failure: unknown) => {
-    if (isApiError(failure)) return undefined; // The user may not list such objects.
-    throw failure;
-  });
+  const hint = await ignoreApiError(hintFor(object, session)); // The user may not list such objects.
   return hint === undefined ? error : new ApiError("NotFound", `${error.message}; ${hint}`);
 }
 

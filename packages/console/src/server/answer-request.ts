@@ -5,7 +5,7 @@
  */
 import { gunzipSync } from "node:zlib";
 import { isApiError } from "@sagong/api";
-import { errorText, limitJsonDepth } from "@sagong/base";
+import { errorText, tryParseJson } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import { ObjectError } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
@@ -120,13 +120,8 @@ async function readInput(request: HttpRequest): Promise<object> {
     () => new ObjectError(`expected at most ${MAX_BODY_BYTES} bytes`),
   );
   const text = body.toString("utf8");
-  let input: unknown;
-  try {
-    input = JSON.parse(limitJsonDepth(text));
-  } catch {
-    throw new ObjectError(`expected a JSON object, found ${text.slice(0, 100)}`);
-  }
-  if (typeof input === "object" && input !== null) return input;
+  const input = tryParseJson(text);
+if (typeof input === "object" && input !== null) return input;
   throw new ObjectError(`expected a JSON object, found ${text.slice(0, 100)}`);
 }
 

@@ -108,8 +108,8 @@ async function probeDnsServer(
     return { host };
   } catch (error) {
     // A "not found" answer shows that the server works.
-    if (hasCode(error, "ENOTFOUND") || hasCode(error, "ENODATA")) return { host };
-    const isLate = hasCode(error, "ECANCELLED") || hasCode(error, "ETIMEOUT");
+    if (hasCode(error, "ENOTFOUND", "ENODATA")) return { host };
+    const isLate = hasCode(error, "ECANCELLED", "ETIMEOUT");
     const code = /\bE[A-Z]+\b/.exec(errorText(error))?.[0] ?? errorText(error);
     return { host, error: isLate ? `no answer within ${DNS_LIMIT_MS / 1_000} s` : code };
   } finally {

@@ -1,5 +1,5 @@
 /** Replaces the scheduler in a fork whose nodes are unknown. Assumes that every pod finds a node. */
-import { isApiError, keyOf, PODS } from "@sagong/api";
+import { ignoreApiError, keyOf, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText, TaskGroup } from "@sagong/base";
 import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller";
@@ -19,11 +19,8 @@ export function runAssumedScheduler({
   );
   const bind = async (pod: Pod): Promise<void> => {
     const binding = { metadata: keyOf(pod), target: { kind: "Node", name: nodeOf(pod) } };
-    try {
-      await client.createSubresource(PODS, keyOf(pod), "binding", binding);
-    } catch (error) {
-      if (!isApiError(error, "NotFound", "Conflict")) throw error;
-    }
+    const bound = client.createSubresource(PODS, keyOf(pod), "binding", binding);
+await ignoreApiError(bound, "NotFound", "Conflict");
   };
   const look = (pod: Pod | undefined): void => {
     if (!pod || pod.spec?.nodeName || pod.spec?.schedulingGates?.length) return;

@@ -4,7 +4,7 @@
  * comes from a Compose project. Those succeed at once.
  */
 import { pendingWorkloadsOf, restartPolicyOf } from "@sagong/addons/annotations";
-import { CONFIG_MAPS, isApiError, keyOf, NODES, PODS, SECRETS, type Stored } from "@sagong/api";
+import { CONFIG_MAPS, ignoreApiError, keyOf, NODES, PODS, SECRETS, type Stored } from "@sagong/api";
 import type { Container, ContainerStatus, Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { hasEnded, isReady } from "@sagong/api/types";
@@ -192,9 +192,5 @@ function statusOf(
 }
 
 async function ignoreIfGone(written: Promise<unknown>): Promise<void> {
-  try {
-    await written;
-  } catch (error) {
-    if (!isApiError(error, "NotFound", "Conflict")) throw error;
-  }
+await ignoreApiError(written, "NotFound", "Conflict");
 }

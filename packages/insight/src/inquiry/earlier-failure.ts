@@ -1,5 +1,5 @@
 /** Adds the last lines of a failed pod to its workload's answer, after the pod was deleted. */
-import { ifFound, isApiError, JOBS, type KubeObject } from "@sagong/api";
+import { ifFound, ignoreApiError, JOBS, type KubeObject } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import { humanDuration } from "@sagong/api/meta";
 import { errorCauseLines } from "@sagong/base";
@@ -45,12 +45,7 @@ async function explainLastFailure(
     if (!failure) continue;
     const { namespace = "", name: pod } = before.pod.metadata;
     const { container, run, text } = failure;
-    const lines = await readLog(before.calls, { namespace, pod, container, runs: [run] }).catch(
-      (error: unknown) => {
-        if (isApiError(error)) return undefined;
-        throw error;
-      },
-    );
+    const lines = await ignoreApiError(readLog(before.calls, { namespace, pod, container, runs: [run] }));
     const agoMs = Math.max(0, session.clock.wallMs() - deletedAtMs);
     const when = Number.isNaN(agoMs) ? "" : ` ${humanDuration(agoMs)} ago`;
     return {

@@ -2,7 +2,7 @@
  * Reads the Secrets that the answers of an inquiry may quote, and hides their values. On other
  * clusters than Sagong, it reads only those that the explained pods name.
  */
-import { isApiError, type KubeObject, SECRETS } from "@sagong/api";
+import { ignoreApiError, type KubeObject, SECRETS } from "@sagong/api";
 import type { ApiCalls } from "@sagong/client/objects";
 import { AnswerMask, WITHOUT_HELM } from "../secrets/answer-mask.ts";
 import type { Answer } from "../why/answer.ts";
@@ -71,18 +71,11 @@ export class InquiryMask {
   }
 
   #listSecrets(namespace: string): Promise<readonly KubeObject[] | undefined> {
-    const secrets =
-      this.#secrets.get(namespace) ??
-      this.#calls.list(SECRETS, { namespace, fieldSelector: WITHOUT_HELM }).then(
-        ({ items }) => items,
-        (error: unknown) => {
-          if (isApiError(error)) return undefined; // The mask then withholds more.
-          throw error;
-        },
-      );
-    this.#secrets.set(namespace, secrets);
-    return secrets;
-  }
+return this.#secrets.getOrInsertComputed(namespace, async () => {
+const list = this.#calls.list(SECRETS, { namespace, fieldSelector: WITHOUT_HELM });
+return (await ignoreApiError(list))?.items; // Without them, the mask withholds more.
+});
+}
 }
 
 /** Includes former versions, because a pod may print the value with which it has started. */

@@ -2,7 +2,7 @@
  * Reads the free resources of a machine from its kubelet. Works with Sagong's and with other
  * kubelets.
  */
-import { isApiError, NODES } from "@sagong/api";
+import { ignoreApiError, NODES } from "@sagong/api";
 import { toWholeUnits } from "@sagong/api/meta";
 import type { KubeletConfiguration, StatsSummary } from "@sagong/client/agent";
 import type { ApiCalls } from "@sagong/client/objects";
@@ -26,15 +26,8 @@ type Thresholds = NonNullable<KubeletConfiguration["evictionHard"]>;
  * The eviction thresholds. Empty if this user may not read them, or if the node agent is too old.
  */
 async function readThresholds(calls: ApiCalls, proxy: string): Promise<Thresholds> {
-  try {
-    const found = (await calls.json({ method: "GET", path: `${proxy}/configz` })) as {
-      readonly kubeletconfig?: KubeletConfiguration;
-    };
-    return found.kubeletconfig?.evictionHard ?? {};
-  } catch (error) {
-    if (!isApiError(error)) throw error;
-    return {};
-  }
+const found = (await ignoreApiError(calls.json({ method: "GET", path: `${proxy}/configz` }))) as { readonly kubeletconfig?: KubeletConfiguration } | undefined;
+return found?.kubeletconfig?.evictionHard ?? {};
 }
 
 function headroomOf({ node, pods }: StatsSummary, thresholds: Thresholds): NodeHeadroom {

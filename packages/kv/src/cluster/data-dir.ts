@@ -3,7 +3,7 @@
  * first start, compared at every later one, and updated when the cluster's members change. The disk
  * implementation decides where it is stored.
  */
-import { assertDefined } from "@sagong/base";
+import { assertDefined, tryParseJson } from "@sagong/base";
 import type { LogPosition } from "@sagong/raft";
 import type { StoreConfig } from "../config/store-config.ts";
 import { DataDirError } from "../disk/data-dir-error.ts";
@@ -228,7 +228,7 @@ async function readIdentity(
 ): Promise<IdentityRecord | undefined> {
   const text = await disk.readIdentity();
   if (text === undefined) return undefined;
-  const record = parseJson(text);
+  const record = tryParseJson(text);
   if (isIdentityRecord(record)) return record;
   throw new DataDirError(
     `Cannot use the data directory ${disk.root}: ${disk.identityFile} is damaged, expected the ` +
@@ -236,13 +236,7 @@ async function readIdentity(
   );
 }
 
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined; // The caller refuses every invalid record, whatever the reason.
-  }
-}
+
 
 function isIdentityRecord(value: unknown): value is IdentityRecord {
   if (typeof value !== "object" || value === null) return false;

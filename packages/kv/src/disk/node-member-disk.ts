@@ -191,7 +191,7 @@ async function readText(path: string): Promise<string | undefined> {
     return await readFile(path, "utf8");
   } catch (error) {
     // Both errors mean that there is no record. prepare() checks whether the directory can be used.
-    if (hasCode(error, "ENOENT") || hasCode(error, "ENOTDIR")) return undefined;
+    if (hasCode(error, "ENOENT", "ENOTDIR")) return undefined;
     throw new DataDirError(`Cannot read ${path}`, { cause: error });
   }
 }

@@ -5,7 +5,7 @@
 import { once } from "node:events";
 import { lstat, unlink } from "node:fs/promises";
 import { connect } from "node:net";
-import { errorText, hasCode, hostAndPort } from "@sagong/base";
+import { errorText, hasCode, hostAndPort, ifExists } from "@sagong/base";
 import {
   createServer,
   type HttpHandler,
@@ -140,10 +140,7 @@ async function listenOn(
 
 /** Removes a stale socket file left by a killed member, if no process answers on it. */
 async function removeStaleSocket(path: string): Promise<void> {
-  const stats = await lstat(path).catch((error: unknown) => {
-    if (hasCode(error, "ENOENT")) return undefined;
-    throw error;
-  });
+  const stats = await ifExists(lstat(path));
   if (stats?.isSocket() && !(await isSocketInUse(path))) await unlink(path);
 }
 
@@ -153,7 +150,7 @@ async function isSocketInUse(path: string): Promise<boolean> {
     await once(socket, "connect");
     return true;
   } catch (error) {
-    if (hasCode(error, "ECONNREFUSED") || hasCode(error, "ENOENT")) return false;
+    if (hasCode(error, "ECONNREFUSED", "ENOENT")) return false;
     throw error;
   } finally {
     socket.destroy();

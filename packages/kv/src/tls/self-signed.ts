@@ -7,7 +7,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { replaceFile } from "@sagong/base/real";
 import { isIP } from "node:net";
 import { dirname } from "node:path";
-import { type Clock, hasCode, type Logger } from "@sagong/base";
+import { type Clock, ifExistsSync, type Logger } from "@sagong/base";
 import { encodeName, keyIdentifier, writeCertificate } from "@sagong/rpc/x509";
 
 export interface SelfSignedFiles {
@@ -71,15 +71,12 @@ export function ensureSelfSigned(
  * reports the error.
  */
 function renewalTimeOf({ certFile, keyFile }: SelfSignedFiles): number | undefined {
-  try {
-    readFileSync(keyFile);
+  return ifExistsSync(() => {
+readFileSync(keyFile);
     const { validFrom, validTo } = new X509Certificate(readFileSync(certFile));
     const endMs = Date.parse(validTo);
     return endMs - RENEWED_AT * (endMs - Date.parse(validFrom));
-  } catch (error) {
-    if (hasCode(error, "ENOENT")) return undefined;
-    throw error;
-  }
+});
 }
 
 function replace(path: string, text: string, mode: number): void {

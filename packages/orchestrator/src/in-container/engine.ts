@@ -71,7 +71,7 @@ export class Engine {
       child.once("close", (code) => resolve({ isOk: code === 0, ...texts }));
       pipeline(input, child.stdin).catch((error: unknown) => {
         // The exit code tells why a command has not read all its input.
-        if (!CLOSED_INPUT.some((code) => hasCode(error, code))) reject(error);
+        if (!hasCode(error, ...CLOSED_INPUT)) reject(error);
       });
     });
   }

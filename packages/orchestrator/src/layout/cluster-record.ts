@@ -1,7 +1,7 @@
 /** Reads and writes `cluster.json`, the record of a cluster in its data folder. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { isRecord } from "@sagong/base";
+import { isRecord, tryParseJson } from "@sagong/base";
 import { renamePathSync } from "@sagong/base/real";
 import type { SimulatedNodeSettings } from "@sagong/controllers/simulated-nodes";
 import { type MachineRecord, readMachine } from "./machine-record.ts";
@@ -62,13 +62,8 @@ export function readRecord(dataDir: string): ClusterRecord | undefined {
 
 /** Returns undefined if the text does not have this version's record format. */
 export function parseRecord(text: string): ClusterRecord | undefined {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return undefined; // The caller refuses every invalid record, whatever the reason.
-  }
-  if (!isRecord(value)) return undefined;
+  const value = tryParseJson(text);
+if (!isRecord(value)) return undefined;
   const { format, members, nodes, simulatedNodes, restoredAtMs } = value;
   if (format !== 1 || typeof members !== "number") return undefined;
   if (nodes !== undefined && !isNodeCount(nodes)) return undefined;

@@ -64,7 +64,7 @@ export function markStopping(dataDir: string): void {
     updateLock(dataDir, { isStopping: true });
   } catch (error) {
     // A full disk must not prevent the stop. Without the mark, another start fails instead of waiting.
-    if (!hasCode(error, "ENOSPC") && !hasCode(error, "EDQUOT")) throw error;
+    if (!hasCode(error, "ENOSPC", "EDQUOT")) throw error;
     rmSync(`${dataDir}/${LOCK}.${process.pid}`, { force: true });
   }
 }

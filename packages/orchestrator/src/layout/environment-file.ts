@@ -4,7 +4,7 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { hasCode, shellQuoted } from "@sagong/base";
+import { ignoreCodes, shellQuoted } from "@sagong/base";
 import { type ClusterLayout } from "./layout.ts";
 import { CLIENT_PORT } from "./ports.ts";
 
@@ -28,12 +28,7 @@ export function writeEnvironmentFile(layout: ClusterLayout): void {
 
 /** Variables of the cluster in `dataDir`; undefined if there is no cluster or it never started. */
 export function readEnvironmentFile(dataDir: string): Environment | undefined {
-  try {
-    return parseEnvironment(readFileSync(join(dataDir, FILE), "utf8"));
-  } catch (error) {
-    if (hasCode(error, "ENOENT") || hasCode(error, "ENOTDIR")) return undefined;
-    throw error;
-  }
+  return ignoreCodes(["ENOENT", "ENOTDIR"], () => parseEnvironment(readFileSync(join(dataDir, FILE), "utf8")));
 }
 
 /** The `--port-offset` of the last start. A start with another offset moves the members to other ports. */

@@ -1,5 +1,5 @@
 /** Checks whether this process may listen on ports that are reserved for root. */
-import { readFileSync } from "node:fs";
+import { tryReadText } from "@sagong/base/real";
 
 /** The lowest service port that exists in every cluster. */
 const DNS_PORT = 53;
@@ -16,7 +16,7 @@ const BIND_SERVICE = 1n << 10n;
  * have permission, or if the system is not Linux.
  */
 export function privilegedPortCommand(
-  read: (path: string) => string = readText,
+  read: (path: string) => string = (path) => tryReadText(path) ?? "",
 ): string | undefined {
   const first = Number.parseInt(read("/proc/sys/net/ipv4/ip_unprivileged_port_start"), 10);
   const rights = /^CapEff:\s*([0-9a-f]+)$/m.exec(read("/proc/self/status"))?.[1];
@@ -33,10 +33,4 @@ export function substitutePort(port: number): number {
   return SUBSTITUTES_FROM + port;
 }
 
-function readText(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return ""; // The file does not exist: the system is not Linux.
-  }
-}
+

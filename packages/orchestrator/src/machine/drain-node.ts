@@ -1,5 +1,5 @@
 /** Removes a node's pods like `kubectl drain`: by eviction, which respects disruption budgets. */
-import { ifFound, isApiError, keyOf, keyText, NODES, PODS } from "@sagong/api";
+import { ifFound, ignoreApiError, keyOf, keyText, NODES, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, isReady } from "@sagong/api/types";
 import type { ObjectClient } from "@sagong/client";
@@ -44,12 +44,9 @@ async function evict(pod: Pod, client: ObjectClient): Promise<void> {
   if (pod.metadata.deletionTimestamp !== undefined) return;
   const { name, namespace } = pod.metadata;
   const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } };
-  try {
-    await client.createSubresource(PODS, keyOf(pod), "eviction", eviction);
-  } catch (error) {
-    // A disruption budget does not allow the eviction yet. The next round tries again.
-    if (!isApiError(error, "NotFound", "TooManyRequests", "Conflict")) throw error;
-  }
+  const request = client.createSubresource(PODS, keyOf(pod), "eviction", eviction);
+// A disruption budget may not allow the eviction yet. The next round tries again.
+await ignoreApiError(request, "NotFound", "TooManyRequests", "Conflict");
 }
 
 /**

@@ -15,7 +15,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { type Clock, hasCode, SAGONG_VERSION } from "@sagong/base";
+import { type Clock, ignoreCodes, SAGONG_VERSION } from "@sagong/base";
 import { type Io, sourceCommand, stopCommandText, styleOf } from "@sagong/base/terminal";
 import { clusterProcess } from "../layout/data-dir-lock.ts";
 import { ClusterError } from "../layout/options.ts";
@@ -134,13 +134,11 @@ export async function runInBackground(
  * several commands may notice the crash and start the cluster at the same time.
  */
 function keepEarlierOutput(log: string, kept: string): void {
-  try {
-    const isFull = (statSync(kept, { throwIfNoEntry: false })?.size ?? 0) > KEPT_BYTES_MAX;
+  // The first start has no log, and a full disk must not prevent a start.
+ignoreCodes(["ENOENT", "ENOSPC", "EDQUOT"], () => {
+const isFull = (statSync(kept, { throwIfNoEntry: false })?.size ?? 0) > KEPT_BYTES_MAX;
     writeFileSync(kept, readFileSync(log), { flag: isFull ? "w" : "a", mode: 0o600 });
-  } catch (error) {
-    // The first start has no log, and a full disk must not prevent a start.
-    if (!["ENOENT", "ENOSPC", "EDQUOT"].some((code) => hasCode(error, code))) throw error;
-  }
+});
 }
 
 /** Repeats the log's reports of crashes, until the returned function is called. */

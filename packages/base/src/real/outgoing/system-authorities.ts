@@ -3,10 +3,11 @@
  * install their own authorities in the system. The system's authorities are read from the same
  * places as in Go programs (crypto/x509).
  */
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import * as tls from "node:tls";
 import { IS_LINUX } from "../platform/platform.ts";
+import { tryReadText } from "../try-read-text.ts";
 import type { Environment } from "./proxy-choice.ts";
 
 /** Files in which Linux distributions collect all trusted certificates. */
@@ -43,9 +44,5 @@ function certificateFiles(folder: string): readonly string[] {
 }
 
 function readText(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return "";
-  }
+  return tryReadText(path) ?? "";
 }

@@ -2,6 +2,7 @@
 import { mkdir, open, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { hasCode } from "@sagong/base";
+import { ifExists } from "../../error-code.ts";
 import { IS_WINDOWS } from "./platform.ts";
 
 /**
@@ -10,12 +11,9 @@ import { IS_WINDOWS } from "./platform.ts";
  * /proc.
  */
 export async function makeFolders(path: string): Promise<void> {
-  try {
-    if ((await stat(path)).isDirectory()) return;
-    throw new Error(`${path} is not a directory`);
-  } catch (error) {
-    if (!hasCode(error, "ENOENT")) throw error;
-  }
+  const stats = await ifExists(stat(path));
+if (stats?.isDirectory()) return;
+if (stats) throw new Error(`${path} is not a directory`);
   await makeFolders(dirname(path));
   await mkdir(path, { mode: 0o700 }).catch(async (error: unknown) => {
     // Another process may have created it in the meantime.

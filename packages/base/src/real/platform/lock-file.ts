@@ -75,7 +75,7 @@ function createFrom(own: string, path: string, text: string): void {
   try {
     linkSync(own, path);
   } catch (error) {
-    if (!NO_HARD_LINKS.some((code) => hasCode(error, code))) throw error;
+    if (!hasCode(error, ...NO_HARD_LINKS)) throw error;
     writeFileSync(path, text, { flag: "wx" });
   }
 }
@@ -87,7 +87,7 @@ function readRecord(path: string): LockRecord | undefined {
     return isRecord(value) ? value : {};
   } catch (error) {
     if (error instanceof SyntaxError) return {};
-    if (hasCode(error, "ENOENT") || hasCode(error, "ENOTDIR")) return undefined;
+    if (hasCode(error, "ENOENT", "ENOTDIR")) return undefined;
     throw error;
   }
 }

@@ -8,6 +8,7 @@ import { type ChildProcess, spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { hasCode } from "@sagong/base";
 import { envWithToolPath } from "../find-executable.ts";
+import { tryReadText } from "../try-read-text.ts";
 import { IS_LINUX, IS_MACOS, IS_WINDOWS } from "./platform.ts";
 import { hasPipe, openOwnPipe, sendStopRequest } from "./process-pipe.ts";
 
@@ -88,12 +89,8 @@ function hasProc(): boolean {
 
 /** proc(5): field 3 is the state, field 22 the start time in ticks since boot. */
 function identifyByProc(pid: number): ProcessIdentity | undefined {
-  let stat: string;
-  try {
-    stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-  } catch {
-    return undefined; // The process does not exist. This read has no other reason to fail.
-  }
+  const stat = tryReadText(`/proc/${pid}/stat`);
+if (stat === undefined) return undefined; // The process does not exist. This read has no other reason to fail.
   // The command in parentheses may itself contain spaces and parentheses.
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   const [state, startTicks] = [fields[0], fields[19]];

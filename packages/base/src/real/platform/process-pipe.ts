@@ -42,7 +42,7 @@ export function sendStopRequest(pid: number, token: string): boolean {
     writeFileSync(pipePath(pid, token), "stop", { flag: "r+" });
     return true;
   } catch (error) {
-    if (hasCode(error, "ENOENT") || hasCode(error, "EBUSY")) return false;
+    if (hasCode(error, "ENOENT", "EBUSY")) return false;
     throw error;
   }
 }

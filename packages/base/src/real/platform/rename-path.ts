@@ -38,5 +38,5 @@ export function renamePathSync(from: string, to: string): void {
 
 /** libuv's codes for ERROR_ACCESS_DENIED and ERROR_SHARING_VIOLATION. */
 function isInUse(error: unknown): boolean {
-  return hasCode(error, "EPERM") || hasCode(error, "EBUSY");
+  return hasCode(error, "EPERM", "EBUSY");
 }

@@ -2,7 +2,7 @@
  * `sagong diff --at`: compares current objects with their past state, without the fields that the
  * server manages.
  */
-import { type ApiError, ifFound, isApiError, type KubeObject, type Stored } from "@sagong/api";
+import { type ApiError, ifFound, ignoreApiError, isApiError, type KubeObject, type Stored } from "@sagong/api";
 import { type ApiCalls, keyIn, openPastSession, type ServerResource } from "@sagong/client/objects";
 import { type FileFlags, readTargets, type Session } from "@sagong/client/session";
 import type { ReportFlags } from "../../report-format.ts";
@@ -146,13 +146,9 @@ async function read(
     const found = await ifFound(calls.get(resource, keyIn(place, { resource, name })));
     return found ? [found] : [];
   }
-  try {
-    return (await calls.list(resource, { namespace: place })).items;
-  } catch (error) {
-    // The resource has no history, or it did not exist yet.
-    if (isApiError(error, "MethodNotAllowed", "NotFound")) return [];
-    throw error;
-  }
+  const list = calls.list(resource, { namespace: place });
+// The resource may have no history, or did not exist yet.
+return (await ignoreApiError(list, "MethodNotAllowed", "NotFound"))?.items ?? [];
 }
 
 function withoutStatusAndVersions(object: KubeObject): KubeObject {

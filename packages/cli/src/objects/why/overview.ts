@@ -1,5 +1,5 @@
 /** The answers of `sagong why` if no object is named: everything that may be wrong. */
-import { isApiError } from "@sagong/api";
+import { ignoreApiError } from "@sagong/api";
 import type { InquirySession } from "@sagong/insight/inquiry";
 import { surveyCluster } from "@sagong/insight/survey";
 import type { Answer, AnswerSubject } from "@sagong/insight/why";
@@ -19,13 +19,9 @@ export async function readOverview(
   for (const type of new Set(survey.answers.flatMap(({ subject }) => subject?.type ?? []))) {
     const resource = session.resources.find(type);
     const place = resource.namespaced ? survey.namespace : undefined;
-    const { items } = await session.calls
-      .list(resource, { namespace: place, labelSelector: selector, onlyMetadata: true })
-      .catch((error: unknown) => {
-        if (isApiError(error, "Forbidden")) return { items: [] }; // The survey has reported it.
-        throw error;
-      });
-    for (const { metadata } of items) selected.add(keyOf({ type, ...metadata }));
+    const query = { namespace: place, labelSelector: selector, onlyMetadata: true };
+const list = await ignoreApiError(session.calls.list(resource, query), "Forbidden"); // The survey has reported it.
+for (const { metadata } of list?.items ?? []) selected.add(keyOf({ type, ...metadata }));
   }
   const answers = survey.answers.filter(({ subject }) => subject && selected.has(keyOf(subject)));
   return { answers, unchecked: survey.unchecked };

@@ -1,15 +1,5 @@
 /** Lets `sagong why api` mean the workload or the app with this name. */
-import {
-  CRON_JOBS,
-  DAEMON_SETS,
-  DEPLOYMENTS,
-  isApiError,
-  JOBS,
-  PODS,
-  qualifiedResource,
-  type Resource,
-  STATEFUL_SETS,
-} from "@sagong/api";
+import { CRON_JOBS, DAEMON_SETS, DEPLOYMENTS, ignoreApiError, JOBS, PODS, qualifiedResource, type Resource, STATEFUL_SETS } from "@sagong/api";
 import { UnknownTypeError } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
 
@@ -35,13 +25,8 @@ export async function resolveWorkloadName(
   const name = error.word;
   const found: string[] = [];
   for (const resource of WORKLOADS) {
-    try {
-      await calls.get(resource, { namespace, name });
-      found.push(`${qualifiedResource(resource)}/${name}`);
-    } catch (failure) {
-      // There is no such object, or the user may not read it.
-      if (!isApiError(failure)) throw failure;
-    }
+    // There may be no such object, or the user may not read it.
+if (await ignoreApiError(calls.get(resource, { namespace, name }))) found.push(`${qualifiedResource(resource)}/${name}`);
   }
   const [only, second] = found;
   if (only === undefined) throw error;
@@ -62,13 +47,9 @@ export async function findApp(
   for (const app of [{ namespace: name }, release]) {
     const labelSelector = "selector" in app ? app.selector : undefined;
     for (const resource of WORKLOADS) {
-      try {
-        const query = { namespace: app.namespace, labelSelector, onlyMetadata: true };
-        if ((await calls.list(resource, query)).items.length > 0) return app;
-      } catch (failure) {
-        // The word is no valid name, or the user may not list these objects.
-        if (!isApiError(failure)) throw failure;
-      }
+      const query = { namespace: app.namespace, labelSelector, onlyMetadata: true };
+// The word may be no valid name, or the user may not list these objects.
+if ((await ignoreApiError(calls.list(resource, query)))?.items.length) return app;
     }
   }
   return undefined;

@@ -3,7 +3,7 @@
  * events are read from the history. Listing them once at every full hour finds them all. Such a
  * list never changes, so it is read only once.
  */
-import { EVENTS, isApiError, PODS, qualifiedResource, type Stored } from "@sagong/api";
+import { EVENTS, ignoreApiError, isApiError, PODS, qualifiedResource, type Stored } from "@sagong/api";
 import type { Event, Pod } from "@sagong/api/gen/core-v1";
 import { historyOf, type ObjectSession, openPastSession } from "@sagong/client/objects";
 import type { MarkedObject, RestartMark, WarningMark } from "../../protocol/timeline.ts";
@@ -81,13 +81,8 @@ export async function readWarnings(
   session: ObjectSession,
   { namespace, fromMs }: EventRange,
 ): Promise<readonly WarningMark[] | undefined> {
-  try {
-    const { warnings } = await readEvents(session, session, namespace);
-    return warnings.filter(({ atMs }) => atMs >= fromMs);
-  } catch (error) {
-    if (isApiError(error, "Forbidden")) return undefined;
-    throw error;
-  }
+const events = await ignoreApiError(readEvents(session, session, namespace), "Forbidden");
+return events?.warnings.filter(({ atMs }) => atMs >= fromMs);
 }
 
 /**

@@ -2,7 +2,7 @@
  * Reads the objects around one object. Pods and other numerous objects are read as rows of the
  * shared tables, which the console keeps up to date.
  */
-import { isApiError, type KubeObject, qualifiedResource, type Resource } from "@sagong/api";
+import { ignoreApiError, type KubeObject, qualifiedResource, type Resource } from "@sagong/api";
 import type { ServerResource } from "@sagong/client/objects";
 import { Inquiry } from "@sagong/insight/inquiry";
 import { stateOf } from "@sagong/insight/status";
@@ -171,10 +171,5 @@ function textOf(cell: unknown): string | undefined {
 
 /** Resolves with undefined if the user may not read the data, or if it is gone. */
 async function ifAllowed<T>(reading: Promise<T>): Promise<T | undefined> {
-  try {
-    return await reading;
-  } catch (error) {
-    if (isApiError(error, "Forbidden") || isApiError(error, "NotFound")) return undefined;
-    throw error;
-  }
+return ignoreApiError(reading, "Forbidden", "NotFound");
 }

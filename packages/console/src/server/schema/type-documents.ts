@@ -2,7 +2,7 @@
  * Caches the API server's OpenAPI documents. Each document describes the types of one group and
  * version. A document can be several megabytes, so the most recent ones are kept for a few minutes.
  */
-import { isApiError } from "@sagong/api";
+import { ignoreApiError } from "@sagong/api";
 import { groupVersionPath, type TypeDocument } from "@sagong/api/openapi";
 import { BoundedMap } from "@sagong/base";
 import type { ObjectSession, ServerResource } from "@sagong/client/objects";
@@ -41,15 +41,8 @@ export class TypeDocuments {
   }
 
   async #fetch(path: string): Promise<TypeDocument> {
-    try {
-      const { components } = (await this.#session.calls.json({
-        method: "GET",
-        path,
-      })) as TypeDocument; // The format of OpenAPI v3.
-      return components ? { components } : {};
-    } catch (error) {
-      if (isApiError(error, "NotFound", "Forbidden")) return {};
-      throw error;
-    }
-  }
+const request = this.#session.calls.json({ method: "GET", path }) as Promise<TypeDocument>; // The format of OpenAPI v3.
+const components = (await ignoreApiError(request, "NotFound", "Forbidden"))?.components;
+return components ? { components } : {};
+}
 }

@@ -2,14 +2,7 @@
 import { type ApiError, isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
 import { ObjectCodec, STORE_ROOT, storedKindOf } from "@sagong/apiserver/storage";
-import {
-  decodeUtf8,
-  encodeUtf8,
-  equalBytes,
-  isRecord,
-  limitJsonDepth,
-  startsWithBytes,
-} from "@sagong/base";
+import { decodeUtf8, encodeUtf8, equalBytes, isRecord, startsWithBytes, tryParseJson } from "@sagong/base";
 import { withoutManagedFields, yamlText } from "@sagong/client/objects";
 import type { KeyValue } from "@sagong/kv/client";
 import type { ObjectLocation } from "../../protocol/objects.ts";
@@ -98,13 +91,7 @@ function placeOf(
 
 /** Numbers and single words are valid JSON too, but formatting them has no benefit. */
 function isJson(text: string): boolean {
-  if (!/^\s*[[{]/.test(text)) return false;
-  try {
-    JSON.parse(limitJsonDepth(text));
-    return true;
-  } catch {
-    return false;
-  }
+return /^\s*[[{]/.test(text) && tryParseJson(text) !== undefined;
 }
 
 /**
@@ -123,12 +110,6 @@ function decodeObject(key: string, value: Uint8Array): KubeObject | undefined {
 
 function isObjectJson(value: Uint8Array): boolean {
   if (value[0] !== "{".charCodeAt(0)) return false;
-  try {
-    const parsed: unknown = JSON.parse(limitJsonDepth(decodeUtf8(value)));
-    return (
-      isRecord(parsed) && typeof parsed["apiVersion"] === "string" && isRecord(parsed["metadata"])
-    );
-  } catch {
-    return false; // Text that only begins like JSON.
-  }
+  const parsed = tryParseJson(decodeUtf8(value));
+return isRecord(parsed) && typeof parsed["apiVersion"] === "string" && isRecord(parsed["metadata"]);
 }

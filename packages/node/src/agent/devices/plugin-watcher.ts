@@ -5,9 +5,8 @@
 import { type FSWatcher, mkdirSync, readdirSync, statSync, watch } from "node:fs";
 import { join } from "node:path";
 import { type PluginInfo, RegistrationService } from "@sagong/api/gen/grpc/plugin-registration";
-import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
+import { type Clock, errorText, ifExistsSync, type Logger, type Timer } from "@sagong/base";
 import type { Channel } from "@sagong/rpc";
-import { ifExistsSync } from "../../if-exists.ts";
 import { pluginChannel } from "../runtime/plugin-channel.ts";
 
 export interface PluginWatcherDependencies {

@@ -7,9 +7,8 @@
  */
 import { mkdir, readdir, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type Clock, errorText, type Logger, Mutex, type Timer } from "@sagong/base";
+import { type Clock, errorText, ifExists, type Logger, Mutex, type Timer } from "@sagong/base";
 import { KEPT_RUN_BYTES, type RunIdentity } from "@sagong/client/agent";
-import { ifExists } from "../../if-exists.ts";
 import { type KeptLog, KeptLogIndex } from "./kept-log-index.ts";
 import { recordsBackwards } from "./log-records.ts";
 import { openLogFiles } from "./open-log-files.ts";

@@ -4,7 +4,7 @@
  * name.
  */
 import { type FileHandle, open, rm, stat } from "node:fs/promises";
-import { ifExists } from "../../if-exists.ts";
+import { ifExists } from "@sagong/base";
 
 export interface LogFile {
   readonly handle: FileHandle;

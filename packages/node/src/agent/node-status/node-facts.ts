@@ -1,7 +1,7 @@
 /** Reads properties of this machine for the Node object. */
 import { existsSync, readFileSync, statfsSync } from "node:fs";
 import { hostname, release } from "node:os";
-import { architectureName, PLATFORM } from "@sagong/base/real";
+import { architectureName, PLATFORM, tryReadText } from "@sagong/base/real";
 import type { NodeAgentOptions } from "../agent-options.ts";
 import type { NodeFacts } from "../node-object.ts";
 import { readMachineLimits } from "../runtime/cgroups/machine-limits.ts";
@@ -18,7 +18,7 @@ export async function readNodeFacts(
   const { name, version } = await runtime.version();
   const { cpus, memoryBytes } = readMachineLimits();
   const disk = statfsSync(dataDir);
-  const machineId = readLine("/etc/machine-id") ?? hostname();
+  const machineId = tryReadText("/etc/machine-id")?.trim() ?? hostname();
   return {
     name: nodeName,
     addresses: nodeIps,
@@ -31,8 +31,8 @@ export async function readNodeFacts(
     ephemeralStorageBytes: disk.blocks * disk.bsize,
     system: {
       machineId,
-      systemUuid: readLine("/sys/class/dmi/id/product_uuid") ?? machineId,
-      bootId: readLine("/proc/sys/kernel/random/boot_id") ?? "",
+      systemUuid: tryReadText("/sys/class/dmi/id/product_uuid")?.trim() ?? machineId,
+      bootId: tryReadText("/proc/sys/kernel/random/boot_id")?.trim() ?? "",
       kernelVersion: release(),
       osImage: osImage(),
       // Processes stand in for Linux containers on macOS, too. Many charts select this system.
@@ -49,11 +49,4 @@ function osImage(): string {
   return /^PRETTY_NAME="?([^"\n]*)"?$/m.exec(release)?.[1] ?? PLATFORM;
 }
 
-function readLine(path: string): string | undefined {
-  try {
-    return readFileSync(path, "utf8").trim();
-  } catch {
-    // The file is missing or not readable by this user. The caller has a fallback value.
-    return undefined;
-  }
-}
+

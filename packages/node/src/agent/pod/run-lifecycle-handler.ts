@@ -62,7 +62,7 @@ async function runHttpHook(
     await httpGet(action, options);
   } catch (error) {
     const isPlain =
-      error instanceof Error && PLAIN_CODES.some((code) => hasCode(error.cause, code));
+      error instanceof Error && hasCode(error.cause, ...PLAIN_CODES);
     if (action.scheme !== "HTTPS" || !isPlain) throw error;
     const httpHeaders = action.httpHeaders?.filter(({ name }) => !/^authorization$/i.test(name));
     await httpGet({ ...action, httpHeaders, scheme: "HTTP" }, options);

@@ -3,14 +3,11 @@
  * another user, or the system may have no /proc.
  */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { tryReadText } from "@sagong/base/real";
 
 /** Returns an empty text if the file cannot be read. `path` is relative to /proc. */
 export function readProc(path: string, encoding: "latin1" | "utf8" = "latin1"): string {
-  try {
-    return readFileSync(`/proc/${path}`, encoding);
-  } catch {
-    return "";
-  }
+return tryReadText(`/proc/${path}`, encoding) ?? "";
 }
 
 /** Returns undefined if the link cannot be read. `path` is relative to /proc. */

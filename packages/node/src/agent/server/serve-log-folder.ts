@@ -45,7 +45,7 @@ async function findInside(folder: string, relative: string): Promise<string | un
     const [root, path] = await Promise.all([realpath(folder), realpath(join(folder, relative))]);
     return `${path}${sep}`.startsWith(`${root}${sep}`) ? path : undefined;
   } catch (error) {
-    if (hasCode(error, "ENOENT") || hasCode(error, "ENOTDIR")) return undefined;
+    if (hasCode(error, "ENOENT", "ENOTDIR")) return undefined;
     throw error;
   }
 }

@@ -11,7 +11,7 @@ import { closeSync, openSync } from "node:fs";
 import { lstat, readdir, rm } from "node:fs/promises";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
-import { type Clock, delay, hasCode } from "@sagong/base";
+import { type Clock, delay, hasCode, ifExists } from "@sagong/base";
 import {
   identifyProcess,
   IS_LINUX,
@@ -19,7 +19,6 @@ import {
   type ProcessIdentity,
   tryLockFile,
 } from "@sagong/base/real";
-import { ifExists } from "../../if-exists.ts";
 
 export interface FileOwner {
   /** `PID.NUMBER`. Earlier versions expect this form in the names of files. */

@@ -4,8 +4,8 @@
  */
 import { mkdir, readdir, rename } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
+import { ifExists } from "@sagong/base";
 import { removeTree } from "@sagong/base/real";
-import { ifExists } from "../../if-exists.ts";
 import { type Digest, digestText, hashFor } from "../format/digest.ts";
 import type { Descriptor } from "../format/manifest.ts";
 import { ImageError } from "../image-error.ts";

@@ -19,9 +19,8 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { hasCode } from "@sagong/base";
+import { hasCode, ifExistsSync } from "@sagong/base";
 import { identifyProcess, isSameProcess, type ProcessIdentity } from "@sagong/base/real";
-import { ifExistsSync } from "../../../if-exists.ts";
 import { emptyRecord, type PullRecord } from "./pull-record.ts";
 
 interface RunningPull {

@@ -4,7 +4,7 @@
  */
 import { existsSync, mkdirSync, type Stats, statSync, writeFileSync } from "node:fs";
 import type { HostPathVolumeSource } from "@sagong/api/gen/core-v1";
-import { errorText, hasCode } from "@sagong/base";
+import { errorText, ignoreCodes } from "@sagong/base";
 import { VolumeError } from "./volume-context.ts";
 
 interface HostPathType {
@@ -52,11 +52,7 @@ function createOrThrow(create: (path: string) => void, path: string): void {
  */
 function makeFolderIfAllowed(path: string): void {
   if (existsSync(path)) return;
-  try {
-    makeFolder(path);
-  } catch (error) {
-    if (!["EACCES", "EPERM", "EROFS"].some((code) => hasCode(error, code))) throw error;
-  }
+  ignoreCodes(["EACCES", "EPERM", "EROFS"], () => makeFolder(path));
 }
 
 function makeFolder(path: string): void {

@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, join } from "node:path";
-import { type Clock, delay, hasCode } from "@sagong/base";
+import { type Clock, delay, hasCode, ignoreCodes } from "@sagong/base";
 import { signalProcess } from "@sagong/base/real";
 import type { ContainerUsage, CpuThrottling } from "../model/container-state.ts";
 import type { ResourceLimits } from "../model/resource-limits.ts";
@@ -112,12 +112,10 @@ export class ControlGroup {
 
   /** Moves an existing process into the group. Processes that it starts later are in the group too. */
   add(pid: number): void {
-    try {
-      for (const folder of this.folders) writeFileSync(join(folder, "cgroup.procs"), String(pid));
-    } catch (error) {
-      // The process has ended, or the group was removed, which ends the process too.
-      if (!["ESRCH", "ENOENT", "ENODEV"].some((code) => hasCode(error, code))) throw error;
-    }
+    // The process has ended, or the group was removed, which ends the process too.
+ignoreCodes(["ESRCH", "ENOENT", "ENODEV"], () => {
+for (const folder of this.folders) writeFileSync(join(folder, "cgroup.procs"), String(pid));
+});
   }
 
   /**
@@ -251,19 +249,14 @@ function removeFolder(folder: string): boolean {
     return true;
   } catch (error) {
     if (hasCode(error, "ENOENT")) return true;
-    if (hasCode(error, "EBUSY") || hasCode(error, "ENOTEMPTY")) return false;
+    if (hasCode(error, "EBUSY", "ENOTEMPTY")) return false;
     throw error;
   }
 }
 
 /** Returns an empty string if the group no longer exists. */
 function readOptional(path: string): string {
-  try {
-    return readFileSync(path, "latin1");
-  } catch (error) {
-    if (hasCode(error, "ENOENT") || hasCode(error, "ENODEV")) return "";
-    throw error;
-  }
+  return ignoreCodes(["ENOENT", "ENODEV"], () => readFileSync(path, "latin1")) ?? "";
 }
 
 /** Parses lines of the form `name value`. */

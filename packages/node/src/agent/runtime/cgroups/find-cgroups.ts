@@ -154,7 +154,7 @@ function tryMakeGroup(
     group.allowSubgroups();
     return { group };
   } catch (error) {
-    const isRefused = hasCode(error, "EACCES") || hasCode(error, "EPERM");
+    const isRefused = hasCode(error, "EACCES", "EPERM");
     if (isRefused) return { error: "this user may not make control groups" };
     if (hasCode(error, "EROFS")) return { error: "the control groups are mounted read-only" };
     return { error: errorText(error) };

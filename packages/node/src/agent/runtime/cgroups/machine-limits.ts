@@ -6,7 +6,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { availableParallelism, cpus, totalmem } from "node:os";
 import { dirname, join } from "node:path";
-import { ifExistsSync } from "../../../if-exists.ts";
+import { ifExistsSync } from "@sagong/base";
 import { readProc } from "../proc-files.ts";
 import { type CgroupFacts, ownCgroupFolders, readCgroupFacts } from "./find-cgroups.ts";
 

@@ -1,7 +1,7 @@
 /** Calls a CNI plug-in with its configuration and returns the result (CNI specification 1.0, section 2). */
 import { spawn } from "node:child_process";
 import { findExecutable, toolFolders } from "@sagong/base/real";
-import type { Clock } from "@sagong/base";
+import { type Clock, tryParseJson } from "@sagong/base";
 import type { PluginConfig } from "./cni-config.ts";
 
 export interface CniResult {
@@ -61,12 +61,8 @@ export function findPlugin(type: string, binDirs: readonly string[]): string {
 
 /** Returns undefined if the text is not a JSON object. */
 function parseCniResult(text: string): CniResult | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === "object" && value !== null ? (value as CniResult) : undefined;
-  } catch {
-    return undefined; // The caller reports the text.
-  }
+const value = tryParseJson(text);
+return typeof value === "object" && value !== null ? (value as CniResult) : undefined;
 }
 
 interface PluginOutput {

@@ -1,6 +1,7 @@
 /** Detects AppArmor in the kernel, lists its profiles, and loads our default profile. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { errorText, type Logger } from "@sagong/base";
+import { tryReadText } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
 import { findTool } from "./runc.ts";
 import { ABI, type AppArmor, defaultProfileText } from "./spec/app-armor-profile.ts";
@@ -12,13 +13,9 @@ const PROFILES = "/sys/kernel/security/apparmor/profiles";
  * case no profiles are applied.
  */
 export function readAppArmor(): AppArmor | undefined {
-  try {
-    // Each line has the form `name (mode)`. Names may contain spaces.
-    const lines = readFileSync(PROFILES, "utf8").split("\n");
-    return { profiles: new Set(lines.map((line) => line.replace(/ \(\w+\)$/, ""))) };
-  } catch {
-    return undefined;
-  }
+// Each line has the form `name (mode)`. Names may contain spaces.
+const lines = tryReadText(PROFILES)?.split("\n");
+return lines && { profiles: new Set(lines.map((line) => line.replace(/ \(\w+\)$/, ""))) };
 }
 
 /**

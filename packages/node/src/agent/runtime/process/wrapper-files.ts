@@ -4,9 +4,8 @@
  */
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Clock, delay, hasCode } from "@sagong/base";
+import { type Clock, delay, hasCode, ifExistsSync } from "@sagong/base";
 import { identifyProcess, type ProcessIdentity } from "@sagong/base/real";
-import { ifExistsSync } from "../../../if-exists.ts";
 
 export interface WrapperProcesses {
   readonly wrapper: ProcessIdentity | undefined;

@@ -6,7 +6,7 @@ import { CSI_NODES, ifFound, isApiError, NODES } from "@sagong/api";
 import { type NodeGetInfoResponse, NodeService } from "@sagong/api/gen/grpc/csi";
 import type { PluginInfo } from "@sagong/api/gen/grpc/plugin-registration";
 import type { CSINode, CSINodeDriver } from "@sagong/api/gen/storage-v1";
-import { type Clock, errorText, KeyMutex, type Logger } from "@sagong/base";
+import { type Clock, errorText, KeyMutex, type Logger, tryParseJson } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { VolumeError } from "../../pod/volumes/volume-context.ts";
 import { CsiDriver } from "./csi-driver.ts";
@@ -138,9 +138,5 @@ export class CsiDrivers {
 
 /** Parses the annotation with node ids, which other agents write too. */
 function parseIds(text = "{}"): Readonly<Record<string, string>> {
-  try {
-    return JSON.parse(text) as Readonly<Record<string, string>>;
-  } catch {
-    return {}; // An unreadable value is replaced.
-  }
+return (tryParseJson(text) ?? {}) as Readonly<Record<string, string>>; // An unreadable value is replaced.
 }

@@ -148,7 +148,7 @@ export class NodeMonitor implements ContainerMonitor {
       await once(socket, "connect");
       return socket;
     } catch (error) {
-      if (!NOT_RUNNING.some((code) => hasCode(error, code))) throw error;
+      if (!hasCode(error, ...NOT_RUNNING)) throw error;
     }
     await startProcess(this.#folder);
     const second = this.#dial();

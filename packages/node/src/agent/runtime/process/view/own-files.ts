@@ -7,7 +7,7 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { ACCOUNT_FOLDER } from "@sagong/api";
-import { hasCode } from "@sagong/base";
+import { ignoreCodes } from "@sagong/base";
 import { mayMount } from "../../mounts.ts";
 import type { MountAccess } from "./mount-access.ts";
 
@@ -125,12 +125,8 @@ export function withFileOverrides(
  * Programs then find the account only through $KUBECONFIG.
  */
 function serviceAccountMountPoint(): string | undefined {
-  try {
-    mkdirSync(ACCOUNT_FOLDER, { recursive: true });
+  return ignoreCodes(["EACCES", "EROFS", "EPERM"], () => {
+mkdirSync(ACCOUNT_FOLDER, { recursive: true });
     return ACCOUNT_FOLDER;
-  } catch (error) {
-    if (hasCode(error, "EACCES") || hasCode(error, "EROFS") || hasCode(error, "EPERM"))
-      return undefined;
-    throw error;
-  }
+});
 }
