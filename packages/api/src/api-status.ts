@@ -88,12 +88,20 @@ export function isApiError(error: unknown, ...reasons: StatusReason[]): error is
 
 /** The result of a request, or undefined if the object does not exist. */
 export function ifFound<T>(request: Promise<T>): Promise<T | undefined> {
-return ignoreApiError(request, "NotFound");
+  return ignoreApiError(request, "NotFound");
 }
 
 /** The result of a request, or undefined if it fails for one of the reasons. Default: all reasons. */
-export async function ignoreApiError<T>(request: Promise<T>, ...reasons: StatusReason[]): Promise<T | undefined> {
-try { return await request; } catch (error) { if (isApiError(error, ...reasons)) return undefined; throw error; }
+export async function ignoreApiError<T>(
+  request: Promise<T>,
+  ...reasons: StatusReason[]
+): Promise<T | undefined> {
+  try {
+    return await request;
+  } catch (error) {
+    if (isApiError(error, ...reasons)) return undefined;
+    throw error;
+  }
 }
 
 const REVOKED = "CertificateRevoked";

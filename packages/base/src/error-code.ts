@@ -3,8 +3,16 @@
  * the code is checked. In a separate context (node:vm, which jest uses) system errors are not
  * instances of the program's own `Error`.
  */
-export function hasCode(error: unknown, ...codes: readonly string[]): error is Error & { readonly code: string } {
-  return typeof error === "object" && error !== null && "code" in error && codes.some((code) => code === error.code);
+export function hasCode(
+  error: unknown,
+  ...codes: readonly string[]
+): error is Error & { readonly code: string } {
+  return (
+    typeof error === "object" &&
+    error !== null &&
+    "code" in error &&
+    codes.some((code) => code === error.code)
+  );
 }
 
 /** Returns undefined if `call` throws an error with one of the codes. */

@@ -6,8 +6,7 @@ export class KeyMutex {
 
   /** Starts `work` when all earlier work for `key` has ended. Settles like `work`. */
   async run<T>(key: string, work: () => Promise<T>): Promise<T> {
-    const entry = this.#all.get(key) ?? { mutex: new Mutex(), count: 0 };
-    this.#all.set(key, entry);
+    const entry = this.#all.getOrInsertComputed(key, () => ({ mutex: new Mutex(), count: 0 }));
     entry.count++;
     try {
       return await entry.mutex.run(work);

@@ -100,11 +100,11 @@ export class MetricsRegistry {
     labels: Labels,
     make: () => T,
   ): T {
-    let family = this.#families.get(options.name);
-    if (!family) {
-      family = { kind, help: options.help, children: new Map() };
-      this.#families.set(options.name, family);
-    }
+    const family = this.#families.getOrInsertComputed(options.name, () => ({
+      kind,
+      help: options.help,
+      children: new Map(),
+    }));
     const key = labelText(labels);
     const existing = family.children.get(key);
     // Each name is always created by the same kind of call, so existing children have the class

@@ -51,7 +51,9 @@ export function logStalls(
 }
 
 function readCpuTimes(): CpuTimes | undefined {
-// Only Linux has the file, and the process may have no descriptor left.
-const [runNs, waitNs] = tryReadText(SCHEDULER_STATS, "latin1")?.split(" ") ?? [];
-return runNs === undefined ? undefined : { cpuMs: Number(runNs) / 1e6, cpuWaitMs: Number(waitNs) / 1e6 };
+  // Only Linux has the file, and the process may have no descriptor left.
+  const [runNs, waitNs] = tryReadText(SCHEDULER_STATS, "latin1")?.split(" ") ?? [];
+  return runNs === undefined
+    ? undefined
+    : { cpuMs: Number(runNs) / 1e6, cpuWaitMs: Number(waitNs) / 1e6 };
 }

@@ -63,7 +63,7 @@ function countOpenFiles(): number {
  * it.
  */
 export function openFilesMax(): number | undefined {
-const limits = tryReadText("/proc/self/limits", "latin1");
-if (limits === undefined) return undefined;
-return Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Infinity);
+  const limits = tryReadText("/proc/self/limits", "latin1");
+  if (limits === undefined) return undefined;
+  return Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Infinity);
 }

@@ -67,5 +67,7 @@ function removeTree(folder) {
 
 /** Undefined unless the path is a folder. A removal does not follow a link. */
 function findRealFolder(path: string): string | undefined {
-  return ifExistsSync(() => lstatSync(path).isDirectory() ? realpathSync.native(path) : undefined);
+  return ifExistsSync(() =>
+    lstatSync(path).isDirectory() ? realpathSync.native(path) : undefined,
+  );
 }

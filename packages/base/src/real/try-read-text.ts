@@ -1,7 +1,10 @@
 import { readFileSync } from "node:fs";
 
 /** Reads a file that only some systems have, or only some users may read, such as those in /proc. */
-export function tryReadText(path: string, encoding: "latin1" | "utf8" = "utf8"): string | undefined {
+export function tryReadText(
+  path: string,
+  encoding: "latin1" | "utf8" = "utf8",
+): string | undefined {
   try {
     return readFileSync(path, encoding);
   } catch {

@@ -111,7 +111,7 @@ function parseCommandFlag(text: string): readonly string[] {
     throw new InvalidArgumentError("Expected words, in which each quote ends.");
   }
   const words = tryParseJson(text);
-if (Array.isArray(words) && words.every((word) => typeof word === "string")) return words;
+  if (Array.isArray(words) && words.every((word) => typeof word === "string")) return words;
   throw new InvalidArgumentError(
     `Expected words, or a JSON list of strings such as ["/bin/web", "--port"].`,
   );

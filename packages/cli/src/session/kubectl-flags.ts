@@ -3,6 +3,7 @@
  * kubectl, and durations may have several units.
  */
 import { type Integer, parseInteger } from "@sagong/api/codec";
+import { parseDurationMs } from "@sagong/base";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 
 /**
@@ -65,27 +66,11 @@ export function kubectlArguments(
   ];
 }
 
-const UNIT_MS: Readonly<Record<string, number>> = {
-  ns: 1e-6,
-  us: 1e-3,
-  ms: 1,
-  s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
-};
-
 /** Parses a Go duration (`1h30m`, `500ms`, `-1s`) or `0` into milliseconds. */
 export function goDurationMs(text: string): number {
-  if (text === "0") return 0;
-  const whole = /^([-+]?)((?:\d+(?:\.\d+)?(?:ns|us|ms|s|m|h))+)$/.exec(text);
-  if (!whole) {
-    throw new InvalidArgumentError("Expected a duration such as 500ms, 30s, 5m or 1h30m.");
-  }
-  let ms = 0;
-  for (const [, amount, unit = ""] of (whole[2] ?? "").matchAll(/(\d+(?:\.\d+)?)([a-z]+)/g)) {
-    ms += Number(amount) * (UNIT_MS[unit] ?? 0);
-  }
-  return whole[1] === "-" ? -ms : ms;
+  const ms = parseDurationMs(text);
+  if (ms !== undefined) return ms;
+  throw new InvalidArgumentError("Expected a duration such as 500ms, 30s, 5m or 1h30m.");
 }
 
 /** Collects the values of a repeatable flag that also accepts comma-separated lists. */

@@ -121,7 +121,7 @@ async function readInput(request: HttpRequest): Promise<object> {
   );
   const text = body.toString("utf8");
   const input = tryParseJson(text);
-if (typeof input === "object" && input !== null) return input;
+  if (typeof input === "object" && input !== null) return input;
   throw new ObjectError(`expected a JSON object, found ${text.slice(0, 100)}`);
 }
 

@@ -1,5 +1,5 @@
 /** Chooses the objects before and behind one object, and turns them into boxes and links. Pure. */
-import { formatCount, naturalOrder } from "@sagong/base";
+import { addToGroup, formatCount, naturalOrder } from "@sagong/base";
 import { stateRank } from "@sagong/insight/state";
 import type { Topology, TopologyBox, TopologyMember } from "../protocol/topology.ts";
 import { type GraphNode, type NamespaceContents, ObjectGraph } from "./object-graph.ts";
@@ -74,11 +74,7 @@ function reachable(
   links: readonly { readonly from: string; readonly to: string }[],
 ): readonly string[] {
   const targets = new Map<string, string[]>();
-  for (const { from, to } of links) {
-    const known = targets.get(from);
-    if (known) known.push(to);
-    else targets.set(from, [to]);
-  }
+  for (const { from, to } of links) addToGroup(targets, from, to);
   const found = new Set([start]);
   for (const id of found) for (const to of targets.get(id) ?? []) found.add(to);
   return [...found];

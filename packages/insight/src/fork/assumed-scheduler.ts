@@ -20,7 +20,7 @@ export function runAssumedScheduler({
   const bind = async (pod: Pod): Promise<void> => {
     const binding = { metadata: keyOf(pod), target: { kind: "Node", name: nodeOf(pod) } };
     const bound = client.createSubresource(PODS, keyOf(pod), "binding", binding);
-await ignoreApiError(bound, "NotFound", "Conflict");
+    await ignoreApiError(bound, "NotFound", "Conflict");
   };
   const look = (pod: Pod | undefined): void => {
     if (!pod || pod.spec?.nodeName || pod.spec?.schedulingGates?.length) return;

@@ -192,5 +192,5 @@ function statusOf(
 }
 
 async function ignoreIfGone(written: Promise<unknown>): Promise<void> {
-await ignoreApiError(written, "NotFound", "Conflict");
+  await ignoreApiError(written, "NotFound", "Conflict");
 }

@@ -45,7 +45,9 @@ async function explainLastFailure(
     if (!failure) continue;
     const { namespace = "", name: pod } = before.pod.metadata;
     const { container, run, text } = failure;
-    const lines = await ignoreApiError(readLog(before.calls, { namespace, pod, container, runs: [run] }));
+    const lines = await ignoreApiError(
+      readLog(before.calls, { namespace, pod, container, runs: [run] }),
+    );
     const agoMs = Math.max(0, session.clock.wallMs() - deletedAtMs);
     const when = Number.isNaN(agoMs) ? "" : ` ${humanDuration(agoMs)} ago`;
     return {

@@ -71,11 +71,11 @@ export class InquiryMask {
   }
 
   #listSecrets(namespace: string): Promise<readonly KubeObject[] | undefined> {
-return this.#secrets.getOrInsertComputed(namespace, async () => {
-const list = this.#calls.list(SECRETS, { namespace, fieldSelector: WITHOUT_HELM });
-return (await ignoreApiError(list))?.items; // Without them, the mask withholds more.
-});
-}
+    return this.#secrets.getOrInsertComputed(namespace, async () => {
+      const list = this.#calls.list(SECRETS, { namespace, fieldSelector: WITHOUT_HELM });
+      return (await ignoreApiError(list))?.items; // Without them, the mask withholds more.
+    });
+  }
 }
 
 /** Includes former versions, because a pod may print the value with which it has started. */

@@ -26,8 +26,10 @@ type Thresholds = NonNullable<KubeletConfiguration["evictionHard"]>;
  * The eviction thresholds. Empty if this user may not read them, or if the node agent is too old.
  */
 async function readThresholds(calls: ApiCalls, proxy: string): Promise<Thresholds> {
-const found = (await ignoreApiError(calls.json({ method: "GET", path: `${proxy}/configz` }))) as { readonly kubeletconfig?: KubeletConfiguration } | undefined;
-return found?.kubeletconfig?.evictionHard ?? {};
+  const found = (await ignoreApiError(calls.json({ method: "GET", path: `${proxy}/configz` }))) as
+    | { readonly kubeletconfig?: KubeletConfiguration }
+    | undefined;
+  return found?.kubeletconfig?.evictionHard ?? {};
 }
 
 function headroomOf({ node, pods }: StatsSummary, thresholds: Thresholds): NodeHeadroom {

@@ -1,5 +1,18 @@
 /** The state of a cluster or namespace at one glance, for `sagong status` and the console's overview. */
-import { CRON_JOBS, DAEMON_SETS, DEPLOYMENTS, HTTP_ROUTES, ignoreApiError, INGRESSES, NAMESPACES, NODES, qualifiedResource, type Resource, SERVICES, STATEFUL_SETS } from "@sagong/api";
+import {
+  CRON_JOBS,
+  DAEMON_SETS,
+  DEPLOYMENTS,
+  HTTP_ROUTES,
+  ignoreApiError,
+  INGRESSES,
+  NAMESPACES,
+  NODES,
+  qualifiedResource,
+  type Resource,
+  SERVICES,
+  STATEFUL_SETS,
+} from "@sagong/api";
 import { LOCAL_NODE_PORTS } from "@sagong/api/extensions";
 import type { InquirySession } from "../inquiry/inquiry-session.ts";
 import { isTransient } from "../state/answer-state.ts";
@@ -98,6 +111,6 @@ export async function readClusterStatus(
 /** False if the user may not read the namespace kube-system. */
 async function hasLocalNodePorts({ calls }: InquirySession): Promise<boolean> {
   const request = calls.get(NAMESPACES, { name: "kube-system" });
-const namespace = await ignoreApiError(request, "Forbidden", "NotFound");
-return namespace?.metadata.annotations?.[LOCAL_NODE_PORTS] !== undefined;
+  const namespace = await ignoreApiError(request, "Forbidden", "NotFound");
+  return namespace?.metadata.annotations?.[LOCAL_NODE_PORTS] !== undefined;
 }

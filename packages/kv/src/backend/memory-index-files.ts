@@ -16,9 +16,7 @@ export class MemoryIndexFiles implements IndexFiles {
   }
 
   append(file: number, bytes: Uint8Array): void {
-    const chunks = this.#unsealed.get(file);
-    if (chunks) chunks.push(bytes);
-    else this.#unsealed.set(file, [bytes]);
+    this.#unsealed.getOrInsert(file, []).push(bytes);
   }
 
   seal(file: number): void {

@@ -106,11 +106,9 @@ export class SnapshotContents implements StoreContents {
   }
 
   #readMessages<T>(bucket: string, type: MessageType<T>): T[] {
-    const messages: T[] = [];
-    for (const [, value, offset] of this.#database.pairs(bucket)) {
-      messages.push(read({ value, offset }, type));
-    }
-    return messages;
+    return Array.from(this.#database.pairs(bucket), ([, value, offset]) =>
+      read({ value, offset }, type),
+    );
   }
 
   #compaction(name: string): number {

@@ -138,9 +138,7 @@ export class Endpoints {
   }
 
   #channelTo(url: string): Channel {
-    const channel = this.#known.get(url) ?? this.#connect(url);
-    this.#known.set(url, channel);
-    return channel;
+    return this.#known.getOrInsertComputed(url, () => this.#connect(url));
   }
 
   #notifyPreferred(): void {

@@ -236,8 +236,6 @@ async function readIdentity(
   );
 }
 
-
-
 function isIdentityRecord(value: unknown): value is IdentityRecord {
   if (typeof value !== "object" || value === null) return false;
   if (!("version" in value) || value.version !== 1) return false;

@@ -169,14 +169,7 @@ function groupByRevision(
   all: readonly Event[],
   leases: ReadonlyMap<bigint, LeaseRecord>,
 ): readonly CopiedRevision[] {
-  const groups = new Map<number, Event[]>();
-  for (const event of all) {
-    const revision = revisionOf(event);
-    const group = groups.get(revision);
-    if (group) group.push(event);
-    else groups.set(revision, [event]);
-  }
-  return [...groups].map(([revision, events]) => {
+  return [...Map.groupBy(all, revisionOf)].map(([revision, events]) => {
     const ids = new Set(events.map(({ kv }) => kv?.lease ?? 0n));
     const used = [...ids].flatMap((id) => leases.get(id) ?? []);
     return { revision, events, leases: used, deletion: undefined };

@@ -37,8 +37,7 @@ export class EtcdRights {
   recordLeases(write: Write): void {
     for (const { lease, key } of putsOf(write)) {
       if (lease === 0n) continue;
-      const keys = this.#added.get(lease) ?? new Set();
-      this.#added.set(lease, keys.add(toBinaryString(key)));
+      this.#added.getOrInsert(lease, new Set()).add(toBinaryString(key));
     }
   }
 

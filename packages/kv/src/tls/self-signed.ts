@@ -72,11 +72,11 @@ export function ensureSelfSigned(
  */
 function renewalTimeOf({ certFile, keyFile }: SelfSignedFiles): number | undefined {
   return ifExistsSync(() => {
-readFileSync(keyFile);
+    readFileSync(keyFile);
     const { validFrom, validTo } = new X509Certificate(readFileSync(certFile));
     const endMs = Date.parse(validTo);
     return endMs - RENEWED_AT * (endMs - Date.parse(validFrom));
-});
+  });
 }
 
 function replace(path: string, text: string, mode: number): void {

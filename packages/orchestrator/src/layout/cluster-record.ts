@@ -63,7 +63,7 @@ export function readRecord(dataDir: string): ClusterRecord | undefined {
 /** Returns undefined if the text does not have this version's record format. */
 export function parseRecord(text: string): ClusterRecord | undefined {
   const value = tryParseJson(text);
-if (!isRecord(value)) return undefined;
+  if (!isRecord(value)) return undefined;
   const { format, members, nodes, simulatedNodes, restoredAtMs } = value;
   if (format !== 1 || typeof members !== "number") return undefined;
   if (nodes !== undefined && !isNodeCount(nodes)) return undefined;

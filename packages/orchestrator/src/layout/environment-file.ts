@@ -28,7 +28,9 @@ export function writeEnvironmentFile(layout: ClusterLayout): void {
 
 /** Variables of the cluster in `dataDir`; undefined if there is no cluster or it never started. */
 export function readEnvironmentFile(dataDir: string): Environment | undefined {
-  return ignoreCodes(["ENOENT", "ENOTDIR"], () => parseEnvironment(readFileSync(join(dataDir, FILE), "utf8")));
+  return ignoreCodes(["ENOENT", "ENOTDIR"], () =>
+    parseEnvironment(readFileSync(join(dataDir, FILE), "utf8")),
+  );
 }
 
 /** The `--port-offset` of the last start. A start with another offset moves the members to other ports. */

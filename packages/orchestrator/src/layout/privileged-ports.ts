@@ -32,5 +32,3 @@ export function privilegedPortCommand(
 export function substitutePort(port: number): number {
   return SUBSTITUTES_FROM + port;
 }
-
-

@@ -45,8 +45,8 @@ async function evict(pod: Pod, client: ObjectClient): Promise<void> {
   const { name, namespace } = pod.metadata;
   const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } };
   const request = client.createSubresource(PODS, keyOf(pod), "eviction", eviction);
-// A disruption budget may not allow the eviction yet. The next round tries again.
-await ignoreApiError(request, "NotFound", "TooManyRequests", "Conflict");
+  // A disruption budget may not allow the eviction yet. The next round tries again.
+  await ignoreApiError(request, "NotFound", "TooManyRequests", "Conflict");
 }
 
 /**

@@ -135,10 +135,10 @@ export async function runInBackground(
  */
 function keepEarlierOutput(log: string, kept: string): void {
   // The first start has no log, and a full disk must not prevent a start.
-ignoreCodes(["ENOENT", "ENOSPC", "EDQUOT"], () => {
-const isFull = (statSync(kept, { throwIfNoEntry: false })?.size ?? 0) > KEPT_BYTES_MAX;
+  ignoreCodes(["ENOENT", "ENOSPC", "EDQUOT"], () => {
+    const isFull = (statSync(kept, { throwIfNoEntry: false })?.size ?? 0) > KEPT_BYTES_MAX;
     writeFileSync(kept, readFileSync(log), { flag: isFull ? "w" : "a", mode: 0o600 });
-});
+  });
 }
 
 /** Repeats the log's reports of crashes, until the returned function is called. */

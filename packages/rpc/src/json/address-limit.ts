@@ -19,8 +19,7 @@ export class AddressLimit {
   /** `peer` is `address:port`. Rejects with the signal's reason if it is aborted during the wait. */
   async run(peer: string, signal: AbortSignal, call: () => Promise<void>): Promise<void> {
     const address = peer.replace(/:\d+$/, "");
-    const calls = this.#byAddress.get(address) ?? { running: 0, waiting: new Set() };
-    this.#byAddress.set(address, calls);
+    const calls = this.#byAddress.getOrInsert(address, { running: 0, waiting: new Set() });
     if (calls.running < this.#callsMax) calls.running++;
     else await waitForPlace(calls.waiting, signal);
     try {

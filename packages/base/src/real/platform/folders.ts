@@ -12,8 +12,8 @@ import { IS_WINDOWS } from "./platform.ts";
  */
 export async function makeFolders(path: string): Promise<void> {
   const stats = await ifExists(stat(path));
-if (stats?.isDirectory()) return;
-if (stats) throw new Error(`${path} is not a directory`);
+  if (stats?.isDirectory()) return;
+  if (stats) throw new Error(`${path} is not a directory`);
   await makeFolders(dirname(path));
   await mkdir(path, { mode: 0o700 }).catch(async (error: unknown) => {
     // Another process may have created it in the meantime.

@@ -90,7 +90,7 @@ function hasProc(): boolean {
 /** proc(5): field 3 is the state, field 22 the start time in ticks since boot. */
 function identifyByProc(pid: number): ProcessIdentity | undefined {
   const stat = tryReadText(`/proc/${pid}/stat`);
-if (stat === undefined) return undefined; // The process does not exist. This read has no other reason to fail.
+  if (stat === undefined) return undefined; // The process does not exist. This read has no other reason to fail.
   // The command in parentheses may itself contain spaces and parentheses.
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   const [state, startTicks] = [fields[0], fields[19]];

@@ -2,7 +2,14 @@
  * `sagong diff --at`: compares current objects with their past state, without the fields that the
  * server manages.
  */
-import { type ApiError, ifFound, ignoreApiError, isApiError, type KubeObject, type Stored } from "@sagong/api";
+import {
+  type ApiError,
+  ifFound,
+  ignoreApiError,
+  isApiError,
+  type KubeObject,
+  type Stored,
+} from "@sagong/api";
 import { type ApiCalls, keyIn, openPastSession, type ServerResource } from "@sagong/client/objects";
 import { type FileFlags, readTargets, type Session } from "@sagong/client/session";
 import type { ReportFlags } from "../../report-format.ts";
@@ -147,8 +154,8 @@ async function read(
     return found ? [found] : [];
   }
   const list = calls.list(resource, { namespace: place });
-// The resource may have no history, or did not exist yet.
-return (await ignoreApiError(list, "MethodNotAllowed", "NotFound"))?.items ?? [];
+  // The resource may have no history, or did not exist yet.
+  return (await ignoreApiError(list, "MethodNotAllowed", "NotFound"))?.items ?? [];
 }
 
 function withoutStatusAndVersions(object: KubeObject): KubeObject {

@@ -20,8 +20,8 @@ export async function readOverview(
     const resource = session.resources.find(type);
     const place = resource.namespaced ? survey.namespace : undefined;
     const query = { namespace: place, labelSelector: selector, onlyMetadata: true };
-const list = await ignoreApiError(session.calls.list(resource, query), "Forbidden"); // The survey has reported it.
-for (const { metadata } of list?.items ?? []) selected.add(keyOf({ type, ...metadata }));
+    const list = await ignoreApiError(session.calls.list(resource, query), "Forbidden"); // The survey has reported it.
+    for (const { metadata } of list?.items ?? []) selected.add(keyOf({ type, ...metadata }));
   }
   const answers = survey.answers.filter(({ subject }) => subject && selected.has(keyOf(subject)));
   return { answers, unchecked: survey.unchecked };

@@ -1,5 +1,15 @@
 /** Lets `sagong why api` mean the workload or the app with this name. */
-import { CRON_JOBS, DAEMON_SETS, DEPLOYMENTS, ignoreApiError, JOBS, PODS, qualifiedResource, type Resource, STATEFUL_SETS } from "@sagong/api";
+import {
+  CRON_JOBS,
+  DAEMON_SETS,
+  DEPLOYMENTS,
+  ignoreApiError,
+  JOBS,
+  PODS,
+  qualifiedResource,
+  type Resource,
+  STATEFUL_SETS,
+} from "@sagong/api";
 import { UnknownTypeError } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
 
@@ -26,7 +36,8 @@ export async function resolveWorkloadName(
   const found: string[] = [];
   for (const resource of WORKLOADS) {
     // There may be no such object, or the user may not read it.
-if (await ignoreApiError(calls.get(resource, { namespace, name }))) found.push(`${qualifiedResource(resource)}/${name}`);
+    if (await ignoreApiError(calls.get(resource, { namespace, name })))
+      found.push(`${qualifiedResource(resource)}/${name}`);
   }
   const [only, second] = found;
   if (only === undefined) throw error;
@@ -48,8 +59,8 @@ export async function findApp(
     const labelSelector = "selector" in app ? app.selector : undefined;
     for (const resource of WORKLOADS) {
       const query = { namespace: app.namespace, labelSelector, onlyMetadata: true };
-// The word may be no valid name, or the user may not list these objects.
-if ((await ignoreApiError(calls.list(resource, query)))?.items.length) return app;
+      // The word may be no valid name, or the user may not list these objects.
+      if ((await ignoreApiError(calls.list(resource, query)))?.items.length) return app;
     }
   }
   return undefined;

@@ -3,7 +3,14 @@
  * events are read from the history. Listing them once at every full hour finds them all. Such a
  * list never changes, so it is read only once.
  */
-import { EVENTS, ignoreApiError, isApiError, PODS, qualifiedResource, type Stored } from "@sagong/api";
+import {
+  EVENTS,
+  ignoreApiError,
+  isApiError,
+  PODS,
+  qualifiedResource,
+  type Stored,
+} from "@sagong/api";
 import type { Event, Pod } from "@sagong/api/gen/core-v1";
 import { historyOf, type ObjectSession, openPastSession } from "@sagong/client/objects";
 import type { MarkedObject, RestartMark, WarningMark } from "../../protocol/timeline.ts";
@@ -81,8 +88,8 @@ export async function readWarnings(
   session: ObjectSession,
   { namespace, fromMs }: EventRange,
 ): Promise<readonly WarningMark[] | undefined> {
-const events = await ignoreApiError(readEvents(session, session, namespace), "Forbidden");
-return events?.warnings.filter(({ atMs }) => atMs >= fromMs);
+  const events = await ignoreApiError(readEvents(session, session, namespace), "Forbidden");
+  return events?.warnings.filter(({ atMs }) => atMs >= fromMs);
 }
 
 /**

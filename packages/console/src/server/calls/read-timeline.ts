@@ -3,7 +3,14 @@
  * and of the objects that people have changed. The page polls every few seconds, so a row is read
  * again only if its object has changed.
  */
-import { apiVersionOf, ignoreApiError, type KubeObject, keyOf, qualifiedResource, type Resource } from "@sagong/api";
+import {
+  apiVersionOf,
+  ignoreApiError,
+  type KubeObject,
+  keyOf,
+  qualifiedResource,
+  type Resource,
+} from "@sagong/api";
 import { isBuiltInUser } from "@sagong/api/access";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { fieldChangeText } from "@sagong/api/patch";
@@ -172,10 +179,14 @@ async function listObjects(
   resource: Resource,
   namespace: string | undefined,
 ): Promise<readonly KubeObject[]> {
-const list = cluster.session.calls.list(resource, { namespace });
-const items = (await ignoreApiError(list, "Forbidden"))?.items ?? [];
-// The items of a list lack their kind, which `stateOf` needs.
-return items.map((item) => ({ ...item, apiVersion: apiVersionOf(resource), kind: resource.kind }));
+  const list = cluster.session.calls.list(resource, { namespace });
+  const items = (await ignoreApiError(list, "Forbidden"))?.items ?? [];
+  // The items of a list lack their kind, which `stateOf` needs.
+  return items.map((item) => ({
+    ...item,
+    apiVersion: apiVersionOf(resource),
+    kind: resource.kind,
+  }));
 }
 
 interface CachedRow {

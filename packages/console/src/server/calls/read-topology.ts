@@ -171,5 +171,5 @@ function textOf(cell: unknown): string | undefined {
 
 /** Resolves with undefined if the user may not read the data, or if it is gone. */
 async function ifAllowed<T>(reading: Promise<T>): Promise<T | undefined> {
-return ignoreApiError(reading, "Forbidden", "NotFound");
+  return ignoreApiError(reading, "Forbidden", "NotFound");
 }

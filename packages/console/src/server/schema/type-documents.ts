@@ -41,8 +41,8 @@ export class TypeDocuments {
   }
 
   async #fetch(path: string): Promise<TypeDocument> {
-const request = this.#session.calls.json({ method: "GET", path }) as Promise<TypeDocument>; // The format of OpenAPI v3.
-const components = (await ignoreApiError(request, "NotFound", "Forbidden"))?.components;
-return components ? { components } : {};
-}
+    const request = this.#session.calls.json({ method: "GET", path }) as Promise<TypeDocument>; // The format of OpenAPI v3.
+    const components = (await ignoreApiError(request, "NotFound", "Forbidden"))?.components;
+    return components ? { components } : {};
+  }
 }

@@ -2,7 +2,14 @@
 import { type ApiError, isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
 import { ObjectCodec, STORE_ROOT, storedKindOf } from "@sagong/apiserver/storage";
-import { decodeUtf8, encodeUtf8, equalBytes, isRecord, startsWithBytes, tryParseJson } from "@sagong/base";
+import {
+  decodeUtf8,
+  encodeUtf8,
+  equalBytes,
+  isRecord,
+  startsWithBytes,
+  tryParseJson,
+} from "@sagong/base";
 import { withoutManagedFields, yamlText } from "@sagong/client/objects";
 import type { KeyValue } from "@sagong/kv/client";
 import type { ObjectLocation } from "../../protocol/objects.ts";
@@ -91,7 +98,7 @@ function placeOf(
 
 /** Numbers and single words are valid JSON too, but formatting them has no benefit. */
 function isJson(text: string): boolean {
-return /^\s*[[{]/.test(text) && tryParseJson(text) !== undefined;
+  return /^\s*[[{]/.test(text) && tryParseJson(text) !== undefined;
 }
 
 /**
@@ -111,5 +118,7 @@ function decodeObject(key: string, value: Uint8Array): KubeObject | undefined {
 function isObjectJson(value: Uint8Array): boolean {
   if (value[0] !== "{".charCodeAt(0)) return false;
   const parsed = tryParseJson(decodeUtf8(value));
-return isRecord(parsed) && typeof parsed["apiVersion"] === "string" && isRecord(parsed["metadata"]);
+  return (
+    isRecord(parsed) && typeof parsed["apiVersion"] === "string" && isRecord(parsed["metadata"])
+  );
 }

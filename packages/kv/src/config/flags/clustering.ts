@@ -244,9 +244,7 @@ export function parseMembers(text: string): readonly InitialMember[] {
         `error setting up initial cluster: ${reason} (in "${row}", expected name=URL)`,
       );
     }
-    const urls = byName.get(name) ?? [];
-    urls.push(...urlTexts(parsed.value));
-    byName.set(name, urls);
+    byName.getOrInsert(name, []).push(...urlTexts(parsed.value));
   }
   return [...byName].map(([name, urls]) => ({ name, peerUrls: urls.toSorted() }));
 }

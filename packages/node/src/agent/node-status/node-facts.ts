@@ -48,5 +48,3 @@ function osImage(): string {
   const release = existsSync("/etc/os-release") ? readFileSync("/etc/os-release", "utf8") : "";
   return /^PRETTY_NAME="?([^"\n]*)"?$/m.exec(release)?.[1] ?? PLATFORM;
 }
-
-

@@ -61,8 +61,7 @@ async function runHttpHook(
   try {
     await httpGet(action, options);
   } catch (error) {
-    const isPlain =
-      error instanceof Error && hasCode(error.cause, ...PLAIN_CODES);
+    const isPlain = error instanceof Error && hasCode(error.cause, ...PLAIN_CODES);
     if (action.scheme !== "HTTPS" || !isPlain) throw error;
     const httpHeaders = action.httpHeaders?.filter(({ name }) => !/^authorization$/i.test(name));
     await httpGet({ ...action, httpHeaders, scheme: "HTTP" }, options);

@@ -7,7 +7,7 @@ import { tryReadText } from "@sagong/base/real";
 
 /** Returns an empty text if the file cannot be read. `path` is relative to /proc. */
 export function readProc(path: string, encoding: "latin1" | "utf8" = "latin1"): string {
-return tryReadText(`/proc/${path}`, encoding) ?? "";
+  return tryReadText(`/proc/${path}`, encoding) ?? "";
 }
 
 /** Returns undefined if the link cannot be read. `path` is relative to /proc. */

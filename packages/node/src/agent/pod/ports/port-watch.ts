@@ -202,8 +202,7 @@ export class PortWatch {
       const uid = pod.metadata.uid;
       const finding = checkPort(port, holders[i] ?? [], { uid, ip: sandbox.ip });
       if (!finding) continue;
-      const known = findings.get(uid) ?? new Map<string, PortProblem>();
-      findings.set(uid, known.set(`${port.port}/${port.protocol}`, finding));
+      findings.getOrInsert(uid, new Map()).set(`${port.port}/${port.protocol}`, finding);
     }
     return findings;
   }

@@ -21,14 +21,11 @@ export class ProbeMetrics {
 
   add({ metadata }: Pod, { container, kind, ok }: CountedProbe): void {
     const { namespace = "", name = "", uid = "" } = metadata;
-    const ofPod = this.#counts.get(uid) ?? new Map<string, CounterSample>();
-    this.#counts.set(uid, ofPod);
+    const ofPod = this.#counts.getOrInsert(uid, new Map());
     const result = ok ? "successful" : "failed";
     const key = `${container} ${kind} ${result}`;
     const labels = { container, namespace, pod: name, pod_uid: uid, probe_type: kind, result };
-    const count = ofPod.get(key) ?? { labels, value: 0 };
-    count.value++;
-    ofPod.set(key, count);
+    ofPod.getOrInsert(key, { labels, value: 0 }).value++;
   }
 
   forget(uid: string): void {

@@ -113,9 +113,9 @@ export class ControlGroup {
   /** Moves an existing process into the group. Processes that it starts later are in the group too. */
   add(pid: number): void {
     // The process has ended, or the group was removed, which ends the process too.
-ignoreCodes(["ESRCH", "ENOENT", "ENODEV"], () => {
-for (const folder of this.folders) writeFileSync(join(folder, "cgroup.procs"), String(pid));
-});
+    ignoreCodes(["ESRCH", "ENOENT", "ENODEV"], () => {
+      for (const folder of this.folders) writeFileSync(join(folder, "cgroup.procs"), String(pid));
+    });
   }
 
   /**

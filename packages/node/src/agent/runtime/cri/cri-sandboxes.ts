@@ -81,10 +81,7 @@ export class CriSandboxes {
   async list(): Promise<readonly PodSandbox[]> {
     const all = await this.#listAgentSandboxes();
     const newest = new Map<string, CriSandbox>();
-    for (const one of all) {
-      const uid = one.metadata?.uid ?? "";
-      if (!newest.has(uid)) newest.set(uid, one);
-    }
+    for (const one of all) newest.getOrInsert(one.metadata?.uid ?? "", one);
     const there = new Set(all.map(({ id }) => id));
     this.#addresses = new Map([...this.#addresses].filter(([id]) => there.has(id)));
     return Promise.all([...newest.values()].map((one) => this.#podSandbox(one)));

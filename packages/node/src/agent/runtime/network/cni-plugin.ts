@@ -61,8 +61,8 @@ export function findPlugin(type: string, binDirs: readonly string[]): string {
 
 /** Returns undefined if the text is not a JSON object. */
 function parseCniResult(text: string): CniResult | undefined {
-const value = tryParseJson(text);
-return typeof value === "object" && value !== null ? (value as CniResult) : undefined;
+  const value = tryParseJson(text);
+  return typeof value === "object" && value !== null ? (value as CniResult) : undefined;
 }
 
 interface PluginOutput {

@@ -13,9 +13,9 @@ const PROFILES = "/sys/kernel/security/apparmor/profiles";
  * case no profiles are applied.
  */
 export function readAppArmor(): AppArmor | undefined {
-// Each line has the form `name (mode)`. Names may contain spaces.
-const lines = tryReadText(PROFILES)?.split("\n");
-return lines && { profiles: new Set(lines.map((line) => line.replace(/ \(\w+\)$/, ""))) };
+  // Each line has the form `name (mode)`. Names may contain spaces.
+  const lines = tryReadText(PROFILES)?.split("\n");
+  return lines && { profiles: new Set(lines.map((line) => line.replace(/ \(\w+\)$/, ""))) };
 }
 
 /**

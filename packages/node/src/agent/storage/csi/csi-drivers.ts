@@ -138,5 +138,5 @@ export class CsiDrivers {
 
 /** Parses the annotation with node ids, which other agents write too. */
 function parseIds(text = "{}"): Readonly<Record<string, string>> {
-return (tryParseJson(text) ?? {}) as Readonly<Record<string, string>>; // An unreadable value is replaced.
+  return (tryParseJson(text) ?? {}) as Readonly<Record<string, string>>; // An unreadable value is replaced.
 }

@@ -12,7 +12,14 @@
 import { createHash } from "node:crypto";
 import { lstatSync, mkdirSync, readlinkSync, rmdirSync, unlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { CSI_DRIVERS, ifFound, ignoreApiError, NODES, SECRETS, VOLUME_ATTACHMENTS } from "@sagong/api";
+import {
+  CSI_DRIVERS,
+  ifFound,
+  ignoreApiError,
+  NODES,
+  SECRETS,
+  VOLUME_ATTACHMENTS,
+} from "@sagong/api";
 import type { Pod, SecretReference } from "@sagong/api/gen/core-v1";
 import { type Entry, NodeCapability, NodeService, UsageUnit } from "@sagong/api/gen/grpc/csi";
 import type { CSIDriver, VolumeAttachment } from "@sagong/api/gen/storage-v1";
@@ -239,9 +246,9 @@ export class CsiVolumes {
     const endMs = clock.monotonicMs() + ATTACH_MS;
     for (;;) {
       const request = client.get(VOLUME_ATTACHMENTS, { name }, { signal });
-// A missing attachment results in Forbidden, because the API server cannot tell yet that
-// the attachment belongs to this node.
-const found = await ignoreApiError(request, "NotFound", "Forbidden");
+      // A missing attachment results in Forbidden, because the API server cannot tell yet that
+      // the attachment belongs to this node.
+      const found = await ignoreApiError(request, "NotFound", "Forbidden");
       if (found?.status?.attached) return found.status.attachmentMetadata;
       const why = found?.status?.attachError?.message;
       if (why !== undefined) throw new VolumeError(`attachment failed: ${why}`);

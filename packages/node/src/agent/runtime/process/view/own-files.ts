@@ -126,7 +126,7 @@ export function withFileOverrides(
  */
 function serviceAccountMountPoint(): string | undefined {
   return ignoreCodes(["EACCES", "EROFS", "EPERM"], () => {
-mkdirSync(ACCOUNT_FOLDER, { recursive: true });
+    mkdirSync(ACCOUNT_FOLDER, { recursive: true });
     return ACCOUNT_FOLDER;
-});
+  });
 }
