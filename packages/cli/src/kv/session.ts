@@ -136,7 +136,7 @@ export class Session {
   /** Sends any unary request of etcd's services. */
   async call<Request, Response extends HeaderOnlyResponse>(
     method: MethodDescriptor<Request, Response, "unary">,
-    request: Request,
+    request: NoInfer<Partial<Request>>,
   ): Promise<Response> {
     const client = await this.client();
     return await client.call(method, request, this.callOptions);
@@ -146,7 +146,7 @@ export class Session {
   async do<Request>(
     sentence: string,
     method: MethodDescriptor<Request, HeaderOnlyResponse, "unary">,
-    request: Request,
+    request: NoInfer<Partial<Request>>,
   ): Promise<void> {
     const print = this.printer("done");
     print({ sentence, response: await this.call(method, request) });

@@ -253,7 +253,7 @@ class Client implements EtcdClient {
     );
 
   call: EtcdClient["call"] = (method, request, options) =>
-    this.#call(method, request, { repeat: "not-sent", ...options });
+    this.#call(method, method.request.create(request), { repeat: "not-sent", ...options });
 
   watch(spec: WatchSpec): StoreWatch {
     const progress: ProgressRequester = { ask: undefined, isWanted: false };

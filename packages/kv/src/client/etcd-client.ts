@@ -138,7 +138,7 @@ export interface EtcdClient {
   /** Calls any other unary method of etcd's services, for example `AuthService.methods.userAdd`. */
   call<Request, Response extends { readonly header?: ResponseHeader | undefined }>(
     method: MethodDescriptor<Request, Response, "unary">,
-    request: Request,
+    request: NoInfer<Partial<Request>>,
     options?: ClientCallOptions,
   ): Promise<Response>;
   close(): Promise<void>;

@@ -17,7 +17,6 @@ import { saveSnapshot } from "../disk/save-snapshot.ts";
 import type { KeyValue } from "../gen/kv.ts";
 import {
   AlarmAction,
-  AlarmRequest,
   AlarmType,
   AuthService,
   MaintenanceService,
@@ -213,8 +212,11 @@ export class EtcdSource {
    */
   async setFence(memberId: bigint, isOn: boolean): Promise<void> {
     const action = isOn ? AlarmAction.ACTIVATE : AlarmAction.DEACTIVATE;
-    const request = AlarmRequest.create({ action, memberId, alarm: AlarmType.CORRUPT });
-    await this.#client.call(MaintenanceService.methods.alarm, request);
+    await this.#client.call(MaintenanceService.methods.alarm, {
+      action,
+      memberId,
+      alarm: AlarmType.CORRUPT,
+    });
     // The write below proves the result. It has no effect, because no lease has this random id.
     const isFenced = await isRefused(this.#client.leaseRevoke(memberId), "corrupt").catch(
       (error: unknown) => {

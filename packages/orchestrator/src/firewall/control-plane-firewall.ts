@@ -1,5 +1,5 @@
 /** The firewall of a control plane machine: its ports, and the store's members as its peers. */
-import { ClusterService, type EtcdClient, MemberListRequest } from "@sagong/kv/client";
+import { ClusterService, type EtcdClient } from "@sagong/kv/client";
 import type { ClusterLayout } from "../layout/layout.ts";
 import { hostOfUrl, urlOf } from "../layout/machine-layout.ts";
 import { CLIENT_PORT, portsOf, STORE_METRICS_PORT } from "../layout/ports.ts";
@@ -51,9 +51,12 @@ async function listMembers(
   { signal, ...access }: StoreAccess & { readonly signal: AbortSignal },
 ): Promise<readonly string[]> {
   const options = { timeoutMs: ANSWER_MS, signal };
-  const request = MemberListRequest.create({ linearizable: false });
   const ask = async (store: EtcdClient): Promise<readonly string[]> => {
-    const { members } = await store.call(ClusterService.methods.memberList, request, options);
+    const { members } = await store.call(
+      ClusterService.methods.memberList,
+      { linearizable: false },
+      options,
+    );
     return members.flatMap(({ peerUrls }) => peerUrls.map(hostOfUrl));
   };
   const { leader, isLearner } = await own.status(options);

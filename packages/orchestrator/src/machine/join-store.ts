@@ -4,15 +4,7 @@
  * never endangers the majority.
  */
 import { delay, errorText } from "@sagong/base";
-import {
-  ClusterService,
-  type EtcdClient,
-  isEtcdError,
-  type Member,
-  MemberAddRequest,
-  MemberPromoteRequest,
-  MemberUpdateRequest,
-} from "@sagong/kv/client";
+import { ClusterService, type EtcdClient, isEtcdError, type Member } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { ClusterError } from "../layout/options.ts";
 import type { StepDependencies } from "../step-dependencies.ts";
@@ -46,10 +38,9 @@ export async function addMember(
     );
   }
   if (own) return initialCluster(members, { name, peerUrl });
-  const request = MemberAddRequest.create({ peerUrls: [peerUrl], isLearner: true });
   const added = await retryTransientErrors(
     { action: "join", obstacle: "the store does not accept the new member" },
-    () => client.call(memberAdd, request),
+    () => client.call(memberAdd, { peerUrls: [peerUrl], isLearner: true }),
     dependencies,
   );
   return initialCluster(added.members, { name, peerUrl });
@@ -70,7 +61,7 @@ export async function promoteMember(
         throw new ClusterError(`The store member at ${peerUrl} was removed`);
       }
       if (!own.isLearner) return;
-      await client.call(memberPromote, MemberPromoteRequest.create({ id: own.id }));
+      await client.call(memberPromote, { id: own.id });
     },
     dependencies,
   );
@@ -91,8 +82,7 @@ export async function moveMember(
       const { members } = await client.memberList();
       const own = members.find((member) => member.name === name);
       if (!own || own.peerUrls.includes(peerUrl)) return;
-      const request = MemberUpdateRequest.create({ id: own.id, peerUrls: [peerUrl] });
-      await client.call(memberUpdate, request);
+      await client.call(memberUpdate, { id: own.id, peerUrls: [peerUrl] });
     },
     dependencies,
   );

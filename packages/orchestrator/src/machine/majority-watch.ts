@@ -1,6 +1,6 @@
 /** Reports which machines the control plane waits for while its store has no leader. */
 import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
-import { ClusterService, type Member, MemberListRequest } from "@sagong/kv/client";
+import { ClusterService, type Member } from "@sagong/kv/client";
 import type { ClusterLayout } from "../layout/layout.ts";
 import { connectStoreAdmin } from "../layout/store-administrator.ts";
 import { findReachableMembers } from "./control-plane-admin.ts";
@@ -31,8 +31,11 @@ export function watchQuorum(
   const obstacle = async (): Promise<string | undefined> => {
     const { leader, isLearner } = await store.status({ timeoutMs: ANSWER_MS, signal });
     if (leader !== 0n || isLearner) return undefined;
-    const request = MemberListRequest.create({ linearizable: false });
-    const { members } = await store.call(ClusterService.methods.memberList, request, { signal });
+    const { members } = await store.call(
+      ClusterService.methods.memberList,
+      { linearizable: false },
+      { signal },
+    );
     const others = members.filter(({ name }) => name !== machine);
     const answering = await findReachableMembers(others, { storePkiDir, clock });
     const missing = others.filter((member) => !answering.includes(member));

@@ -10,7 +10,7 @@ import type { Node } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import { ClusterService, isEtcdError, type Member, MemberRemoveRequest } from "@sagong/kv/client";
+import { ClusterService, isEtcdError, type Member } from "@sagong/kv/client";
 import { publishLiveServer } from "../joining/live-server.ts";
 import { mergeConfigMap } from "../joining/publish-cluster.ts";
 import { ClusterError } from "../layout/options.ts";
@@ -163,7 +163,7 @@ async function removeMember(
   let why = "";
   const isRemoved = async (): Promise<boolean> => {
     try {
-      await store.call(ClusterService.methods.memberRemove, MemberRemoveRequest.create({ id }));
+      await store.call(ClusterService.methods.memberRemove, { id });
       return true;
     } catch (error) {
       why = errorText(error);

@@ -1,5 +1,5 @@
 import { type Clock, delay, errorText } from "@sagong/base";
-import { ClusterService, isEtcdError, MemberListRequest } from "@sagong/kv/client";
+import { ClusterService, isEtcdError } from "@sagong/kv/client";
 import type { ClusterLayout } from "../layout/layout.ts";
 import { connectStoreAdmin } from "../layout/store-administrator.ts";
 import { storeTitle } from "./store-title.ts";
@@ -14,12 +14,12 @@ export async function readStoreTitle(
 ): Promise<string> {
   const urls = members.map(({ secureClientUrl }) => secureClientUrl);
   const store = connectStoreAdmin(urls, { storePkiDir, clock });
-  const request = MemberListRequest.create({ linearizable: false });
   const deadlineMs = clock.monotonicMs() + ANSWER_MS;
   const count = async (): Promise<number> => {
     try {
       const options = { signal, timeoutMs: ANSWER_MS };
-      return (await store.call(ClusterService.methods.memberList, request, options)).members.length;
+      return (await store.call(ClusterService.methods.memberList, { linearizable: false }, options))
+        .members.length;
     } catch (error) {
       // A new member refuses the request until it has applied its own promotion.
       if (!isEtcdError(error, "notSupportedForLearner") || clock.monotonicMs() > deadlineMs)

@@ -1,13 +1,5 @@
 /** `sagong kv auth …`: turns authentication on and off. */
-import {
-  AuthDisableRequest,
-  AuthEnableRequest,
-  AuthRoleAddRequest,
-  AuthService,
-  AuthStatusRequest,
-  AuthUserGrantRoleRequest,
-  isEtcdError,
-} from "@sagong/kv/client";
+import { AuthEnableRequest, AuthService, isEtcdError } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
 import type { Session, WithSession } from "../session.ts";
 import { addCommand, addGroup, expectWords } from "./add-command.ts";
@@ -48,13 +40,13 @@ export function addAuthCommands(program: Program, withSession: WithSession): voi
     "disable",
     "Disable authentication. Every client can then read and write everything.",
     async (session) => {
-      await session.call(methods.authDisable, AuthDisableRequest.create());
+      await session.call(methods.authDisable, {});
       session.write(["Authentication Disabled\n"]);
     },
   );
   add("status", "Show whether authentication is enabled.", async (session) => {
     const print = session.printer("auth status");
-    print(await session.call(methods.authStatus, AuthStatusRequest.create()));
+    print(await session.call(methods.authStatus, {}));
   });
 }
 
@@ -72,10 +64,9 @@ async function enable(session: Session): Promise<void> {
 
 async function grantRootRole(session: Session): Promise<void> {
   try {
-    await session.call(methods.roleAdd, AuthRoleAddRequest.create({ name: "root" }));
+    await session.call(methods.roleAdd, { name: "root" });
   } catch (error) {
     if (!isEtcdError(error, "roleExists")) throw error;
   }
-  const request = AuthUserGrantRoleRequest.create({ user: "root", role: "root" });
-  await session.call(methods.userGrantRole, request);
+  await session.call(methods.userGrantRole, { user: "root", role: "root" });
 }

@@ -1,7 +1,7 @@
 /** `sagong kv check …`: tests whether a cluster can handle a load, with etcdctl's criteria. */
 import { setMaxListeners } from "node:events";
 import { encodeUtf8, quoteIfNeeded } from "@sagong/base";
-import { DefragmentRequest, MaintenanceService, type EtcdClient } from "@sagong/kv/client";
+import { MaintenanceService, type EtcdClient } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
 import { residentMemory } from "../check/resident-memory.ts";
 import { type LoadReport, runWriteLoad, type WriteLoad } from "../check/write-load.ts";
@@ -230,7 +230,7 @@ async function cleanUp(
   for (const endpoint of await session.endpoints()) {
     session.write([`Defragmenting "${endpoint}"\n`]);
     const member = await session.memberClient(endpoint);
-    await member.call(defragment, DefragmentRequest.create(), options);
+    await member.call(defragment, {}, options);
     session.write([`Defragmented "${endpoint}"\n`]);
   }
 }

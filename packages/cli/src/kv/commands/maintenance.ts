@@ -1,13 +1,5 @@
 /** `sagong kv alarm`, `defrag`, `move-leader` and `downgrade`: maintenance of a cluster. */
-import {
-  AlarmAction,
-  AlarmRequest,
-  DefragmentRequest,
-  DowngradeAction,
-  DowngradeRequest,
-  MaintenanceService,
-  MoveLeaderRequest,
-} from "@sagong/kv/client";
+import { AlarmAction, DowngradeAction, MaintenanceService } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
 import { errorMessage } from "../error-message.ts";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
@@ -59,7 +51,7 @@ function addAlarmCommands(program: Program, withSession: WithSession): void {
         expectWords(words, 0, `alarm ${name} command accepts no arguments`);
         const print = session.printer("alarms");
         if (action === AlarmAction.GET) {
-          return print(await session.call(methods.alarm, AlarmRequest.create({ action })));
+          return print(await session.call(methods.alarm, { action }));
         }
         print(await disarmAll(session));
       },
@@ -69,12 +61,15 @@ function addAlarmCommands(program: Program, withSession: WithSession): void {
 
 /** Disarms each alarm separately, because the API accepts only one alarm of one member per request. */
 async function disarmAll(session: Session) {
-  const on = await session.call(methods.alarm, AlarmRequest.create({ action: AlarmAction.GET }));
+  const on = await session.call(methods.alarm, { action: AlarmAction.GET });
   const alarms = [];
   let { header } = on;
   for (const { memberId, alarm } of on.alarms) {
-    const request = AlarmRequest.create({ action: AlarmAction.DEACTIVATE, memberId, alarm });
-    const answer = await session.call(methods.alarm, request);
+    const answer = await session.call(methods.alarm, {
+      action: AlarmAction.DEACTIVATE,
+      memberId,
+      alarm,
+    });
     alarms.push(...answer.alarms);
     ({ header } = answer);
   }
@@ -112,8 +107,10 @@ function addDowngradeCommands(program: Program, withSession: WithSession): void 
         if (!isCancel && version === "") refuseArguments("TARGET_VERSION not provided");
         if (words.length > (isCancel ? 0 : 1)) refuseArguments("too many arguments");
         const print = session.printer("downgrade");
-        const request = DowngradeRequest.create({ action, version });
-        print({ action: name, response: await session.call(methods.downgrade, request) });
+        print({
+          action: name,
+          response: await session.call(methods.downgrade, { action, version }),
+        });
       },
     });
   }
@@ -129,7 +126,7 @@ async function defragment(
   for (const endpoint of await endpointsOf(session, cluster ?? false)) {
     const client = await session.memberClient(endpoint);
     try {
-      await client.call(methods.defragment, DefragmentRequest.create(), session.callOptions);
+      await client.call(methods.defragment, {}, session.callOptions);
       session.write([`Finished defragmenting etcd member[${endpoint}]\n`]);
     } catch (error) {
       failure = errorMessage(error);
@@ -149,8 +146,7 @@ async function moveLeader(session: Session, words: readonly string[]): Promise<v
     const client = await session.administratorClient(endpoint);
     const { header, leader } = await client.status(session.callOptions);
     if (leader !== header?.memberId) continue;
-    const request = MoveLeaderRequest.create({ targetId });
-    const response = await client.call(methods.moveLeader, request, session.callOptions);
+    const response = await client.call(methods.moveLeader, { targetId }, session.callOptions);
     const sentence = `Leadership transferred from ${unpaddedHex(leader)} to ${unpaddedHex(targetId)}`;
     return print({ sentence, response });
   }

@@ -4,9 +4,6 @@ import {
   ClusterService,
   MemberAddRequest,
   type MemberAddResponse,
-  MemberListRequest,
-  MemberPromoteRequest,
-  MemberRemoveRequest,
   MemberUpdateRequest,
 } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
@@ -51,7 +48,7 @@ export function addMemberCommands(program: Program, withSession: WithSession): v
     examples: EXAMPLES,
     run: (session, words) =>
       changeMember(session, words, "removed from", (id) =>
-        session.call(methods.memberRemove, MemberRemoveRequest.create({ id })),
+        session.call(methods.memberRemove, { id }),
       ),
   });
   addCommand<PeerFlags>(member, withSession, {
@@ -73,7 +70,7 @@ export function addMemberCommands(program: Program, withSession: WithSession): v
     examples: EXAMPLES,
     run: (session, words) =>
       changeMember(session, words, "promoted in", (id) =>
-        session.call(methods.memberPromote, MemberPromoteRequest.create({ id })),
+        session.call(methods.memberPromote, { id }),
       ),
   });
   addCommand<{ readonly consistency: string }>(member, withSession, {
@@ -90,7 +87,7 @@ export function addMemberCommands(program: Program, withSession: WithSession): v
       expectWords(words, 0, "member list command does not accept argument");
       const linearizable = !isSerializable(consistency);
       const print = session.printer("member list");
-      print(await session.call(methods.memberList, MemberListRequest.create({ linearizable })));
+      print(await session.call(methods.memberList, { linearizable }));
     },
   });
 }

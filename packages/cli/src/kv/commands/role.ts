@@ -1,16 +1,6 @@
 /** `sagong kv role …`: manages roles and the keys that they may read and write. */
 import { decodeUtf8, EMPTY_BYTES, encodeUtf8 } from "@sagong/base";
-import {
-  AuthRoleAddRequest,
-  AuthRoleDeleteRequest,
-  AuthRoleGetRequest,
-  AuthRoleGrantPermissionRequest,
-  AuthRoleListRequest,
-  AuthRoleRevokePermissionRequest,
-  AuthService,
-  Permission,
-  PermissionType,
-} from "@sagong/kv/client";
+import { AuthService, Permission, PermissionType } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
 import { refuseArguments } from "../kv-error.ts";
 import { isOpenEnd } from "../printers/simple-administration.ts";
@@ -49,16 +39,14 @@ export function addRoleCommands(program: Program, withSession: WithSession): voi
     });
   };
   addRoleNameCommand("add", "Create a role without permissions.", (session, name) =>
-    session.do(`Role ${name} created`, methods.roleAdd, AuthRoleAddRequest.create({ name })),
+    session.do(`Role ${name} created`, methods.roleAdd, { name }),
   );
   addRoleNameCommand("delete", "Delete a role, and revoke it from all users.", (session, name) => {
-    const request = AuthRoleDeleteRequest.create({ role: name });
-    return session.do(`Role ${name} deleted`, methods.roleDelete, request);
+    return session.do(`Role ${name} deleted`, methods.roleDelete, { role: name });
   });
   addRoleNameCommand("get", "Show the permissions of a role.", async (session, name) => {
     const print = session.printer("role get");
-    const request = AuthRoleGetRequest.create({ role: name });
-    print({ name, response: await session.call(methods.roleGet, request) });
+    print({ name, response: await session.call(methods.roleGet, { role: name }) });
   });
   addCommand(role, withSession, {
     name: "list",
@@ -67,7 +55,7 @@ export function addRoleCommands(program: Program, withSession: WithSession): voi
     run: async (session, words) => {
       expectWords(words, 0, "role list command requires no arguments");
       const print = session.printer("role list");
-      print(await session.call(methods.roleList, AuthRoleListRequest.create()));
+      print(await session.call(methods.roleList, {}));
     },
   });
   addCommand<RangeFlags>(role, withSession, {
@@ -110,8 +98,7 @@ async function grant(session: Session, words: readonly string[], flags: RangeFla
   }
   const permType = TYPES[type.toUpperCase()] ?? refuseArguments(`invalid permission type: ${type}`);
   const perm = Permission.create({ permType, ...permittedRange([key, ...ends], flags) });
-  const request = AuthRoleGrantPermissionRequest.create({ name, perm });
-  await session.do(`Role ${name} updated`, methods.roleGrantPermission, request);
+  await session.do(`Role ${name} updated`, methods.roleGrantPermission, { name, perm });
 }
 
 const TYPES: Readonly<Record<string, number>> = PermissionType;
@@ -128,14 +115,13 @@ async function revoke(
     );
   }
   const range = permittedRange([key, ...ends], flags);
-  const request = AuthRoleRevokePermissionRequest.create({ role, ...range });
   const end = decodeUtf8(range.rangeEnd);
   const what =
     end === ""
       ? `key ${key}`
       : `range [${key}, ${isOpenEnd(range.rangeEnd) ? "<open ended>" : `${end})`}`;
   const sentence = `Permission of ${what} is revoked from role ${role}`;
-  await session.do(sentence, methods.roleRevokePermission, request);
+  await session.do(sentence, methods.roleRevokePermission, { role, ...range });
 }
 
 /** The key range of a permission. Throws `KvError` if arguments and flags contradict each other. */

@@ -1,15 +1,5 @@
 /** `sagong kv user …`: manages users and their roles. */
-import {
-  AuthRoleGetRequest,
-  AuthService,
-  AuthUserAddRequest,
-  AuthUserChangePasswordRequest,
-  AuthUserDeleteRequest,
-  AuthUserGetRequest,
-  AuthUserGrantRoleRequest,
-  AuthUserListRequest,
-  AuthUserRevokeRoleRequest,
-} from "@sagong/kv/client";
+import { AuthService } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
 import { addDefaultTrueFlag } from "../global-flags.ts";
 import { refuseArguments } from "../kv-error.ts";
@@ -58,8 +48,7 @@ export function addUserCommands(program: Program, withSession: WithSession): voi
     examples: ["user delete alice"],
     run: async (session, words) => {
       const name = requireOneWord(words, "user delete command requires user name as its argument");
-      const request = AuthUserDeleteRequest.create({ name });
-      await session.do(`User ${name} deleted`, methods.userDelete, request);
+      await session.do(`User ${name} deleted`, methods.userDelete, { name });
     },
   });
   addCommand<{ readonly detail?: true }>(user, withSession, {
@@ -77,7 +66,7 @@ export function addUserCommands(program: Program, withSession: WithSession): voi
     run: async (session, words) => {
       expectWords(words, 0, "user list command requires no arguments");
       const print = session.printer("user list");
-      print(await session.call(methods.userList, AuthUserListRequest.create()));
+      print(await session.call(methods.userList, {}));
     },
   });
   addCommand<PasswordFlags>(user, withSession, {
@@ -89,8 +78,7 @@ export function addUserCommands(program: Program, withSession: WithSession): voi
     run: async (session, words, flags) => {
       const name = requireOneWord(words, "user passwd command requires user name as its argument");
       const password = await readNewPassword(session, name, flags);
-      const request = AuthUserChangePasswordRequest.create({ name, password });
-      await session.do("Password updated", methods.userChangePassword, request);
+      await session.do("Password updated", methods.userChangePassword, { name, password });
     },
   });
   addCommand(user, withSession, {
@@ -102,8 +90,10 @@ export function addUserCommands(program: Program, withSession: WithSession): voi
       const needs = "user grant command requires user name and role name as its argument";
       expectWords(words, 2, needs);
       const [name = "", role = ""] = words;
-      const request = AuthUserGrantRoleRequest.create({ user: name, role });
-      await session.do(`Role ${role} is granted to user ${name}`, methods.userGrantRole, request);
+      await session.do(`Role ${role} is granted to user ${name}`, methods.userGrantRole, {
+        user: name,
+        role,
+      });
     },
   });
   addCommand(user, withSession, {
@@ -115,12 +105,10 @@ export function addUserCommands(program: Program, withSession: WithSession): voi
       const needs = "user revoke-role requires user name and role name as its argument";
       expectWords(words, 2, needs);
       const [name = "", role = ""] = words;
-      const request = AuthUserRevokeRoleRequest.create({ name, role });
-      await session.do(
-        `Role ${role} is revoked from user ${name}`,
-        methods.userRevokeRole,
-        request,
-      );
+      await session.do(`Role ${role} is revoked from user ${name}`, methods.userRevokeRole, {
+        name,
+        role,
+      });
     },
   });
 }
@@ -155,8 +143,7 @@ async function add(session: Session, words: readonly string[], flags: AddFlags):
     password = await readNewPassword(session, name, flags);
   }
   const options = { noPassword: !flags.password };
-  const request = AuthUserAddRequest.create({ name, password, options });
-  await session.do(`User ${name} created`, methods.userAdd, request);
+  await session.do(`User ${name} created`, methods.userAdd, { name, password, options });
 }
 
 async function readNewPassword(
@@ -178,12 +165,12 @@ async function get(
   const name = requireOneWord(words, "user get command requires user name as its argument");
   const print = detail ? undefined : session.printer("user get");
   const printRole = session.printer("role get");
-  const response = await session.call(methods.userGet, AuthUserGetRequest.create({ name }));
+  const response = await session.call(methods.userGet, { name });
   if (print) return print({ name, response });
   session.write([`User: ${name}\n`]);
   for (const role of response.roles) {
     session.write(["\n"]);
-    const answer = await session.call(methods.roleGet, AuthRoleGetRequest.create({ role }));
+    const answer = await session.call(methods.roleGet, { role });
     printRole({ name: role, response: answer });
   }
 }

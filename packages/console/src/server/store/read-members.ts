@@ -3,13 +3,7 @@
  * matters most.
  */
 import { errorText, naturalOrder } from "@sagong/base";
-import {
-  ClusterService,
-  findShortage,
-  type Member,
-  MemberListRequest,
-  type StatusResponse,
-} from "@sagong/kv/client";
+import { ClusterService, findShortage, type Member, type StatusResponse } from "@sagong/kv/client";
 import type { StoreMember } from "../../protocol/store.ts";
 import type { ClusterAccess } from "../cluster-access.ts";
 import type { StoreAccess } from "./store-access.ts";
@@ -24,9 +18,13 @@ export async function readMembers(
 ): Promise<readonly StoreMember[]> {
   const { members } = await store.request((client) =>
     // A member without a quorum answers only this form of the request.
-    client.call(ClusterService.methods.memberList, MemberListRequest.create(), {
-      timeoutMs: TIMEOUT_MS,
-    }),
+    client.call(
+      ClusterService.methods.memberList,
+      {},
+      {
+        timeoutMs: TIMEOUT_MS,
+      },
+    ),
   );
   const { endpoints } = store.connection;
   const answers = await Promise.all(endpoints.map((endpoint) => statusOf(endpoint, store)));

@@ -8,7 +8,7 @@ import { errorText } from "@sagong/base";
 import { renamePath, syncFolder } from "@sagong/base/real";
 import { RpcError } from "@sagong/rpc";
 import { saveSnapshot } from "../../disk/save-snapshot.ts";
-import { AuthService, AuthStatusRequest } from "../../gen/rpc.ts";
+import { AuthService } from "../../gen/rpc.ts";
 import { SnapshotContents } from "../snapshot-contents.ts";
 import { SnapshotFile } from "../snapshot-file.ts";
 import { type BackupFiles, snapshotName } from "./backup-folder.ts";
@@ -115,8 +115,7 @@ export class SnapshotSeries {
   async #fetchAuthFingerprint(): Promise<string | undefined> {
     const { client, signal } = this.#options;
     try {
-      const request = AuthStatusRequest.create();
-      const status = await client.call(AuthService.methods.authStatus, request, { signal });
+      const status = await client.call(AuthService.methods.authStatus, {}, { signal });
       return authFingerprint(status.authRevision, status.enabled);
     } catch (error) {
       // etcd 3.4 does not have this method.
