@@ -21,7 +21,6 @@ import type {
   AuthUserListResponse,
   ResponseHeader,
 } from "../gen/rpc.ts";
-import type { AuthApi } from "../rpc/store-api.ts";
 
 interface AuthRequestsDependencies extends Access {
   readonly tokens: TokenProvider;
@@ -31,7 +30,7 @@ interface AuthRequestsDependencies extends Access {
   readonly log: RequestProposer;
 }
 
-export class AuthRequests implements AuthApi {
+export class AuthRequests {
   readonly #parts: AuthRequestsDependencies;
 
   constructor(parts: AuthRequestsDependencies) {

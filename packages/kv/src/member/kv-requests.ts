@@ -43,6 +43,7 @@ import {
   type PutRequest,
   type PutResponse,
   type RangeRequest,
+  type RangeResponse,
   type RequestOp,
   type ResponseHeader,
   TxnRequest,
@@ -51,7 +52,6 @@ import {
 import type { WorkMetrics } from "../http/work-metrics.ts";
 import type { KeyRange } from "../mvcc/key-range.ts";
 import type { Steps, Wait } from "../mvcc/steps.ts";
-import type { DeleteRangeAnswer, KvApi, RangeAnswer, TxnAnswer } from "../rpc/store-api.ts";
 import type { BackgroundLoop } from "../state/background-loop.ts";
 import type { StepDriver } from "../state/step-driver.ts";
 import type { HeapUse } from "../upkeep/heap-use.ts";
@@ -61,6 +61,11 @@ import type { GuardedKeyAccess } from "./guarded-key-access.ts";
 import { ANSWER_BYTES_MAX, finishRange } from "./large-range.ts";
 import { streamRange, validateRangeStream } from "./range-stream.ts";
 import type { HeaderFactory } from "./response-headers.ts";
+
+/** An `EncodedMessage` consists of stored bytes. It is used for answers that can hold many pairs. */
+type RangeAnswer = RangeResponse | EncodedMessage;
+type DeleteRangeAnswer = DeleteRangeResponse | EncodedMessage;
+type TxnAnswer = TxnResponse | EncodedMessage;
 
 interface KvRequestsParts extends ReadableState {
   readonly driver: StepDriver;
@@ -92,7 +97,7 @@ const LONG_RANGE_KEYS = 256;
 /** Maximum wait for room with a pinned revision. A client that reads no answers must not stop compactions. */
 const PINNED_WAIT_MS = 60_000;
 
-export class KvRequests implements KvApi {
+export class KvRequests {
   readonly #parts: KvRequestsParts;
 
   constructor(parts: KvRequestsParts) {

@@ -25,7 +25,6 @@ import type { Lease, Lessor } from "../lease/lessor.ts";
 import { minTtlSeconds } from "../lease/min-ttl.ts";
 import type { PeerLeases } from "../lease/peer-lease-service.ts";
 import { toBinaryString } from "../mvcc/binary-string.ts";
-import type { LeaseApi } from "../rpc/store-api.ts";
 import type { StepDriver } from "../state/step-driver.ts";
 import type { ClientProposer } from "./client-proposer.ts";
 import type { GuardedKeyAccess } from "./guarded-key-access.ts";
@@ -51,7 +50,7 @@ interface LeaseRequestsParts extends ReadableState {
   readonly random: Random;
 }
 
-export class LeaseRequests implements LeaseApi {
+export class LeaseRequests {
   readonly #parts: LeaseRequestsParts;
 
   constructor(parts: LeaseRequestsParts) {

@@ -47,7 +47,6 @@ import type { JobThread } from "../mvcc/job-host.ts";
 import type { HashResult } from "../mvcc/hash-store.ts";
 import type { MvccStore } from "../mvcc/mvcc-store.ts";
 import type { Steps, Wait } from "../mvcc/steps.ts";
-import type { ClusterApi, MaintenanceApi } from "../rpc/store-api.ts";
 import type { StepDriver } from "../state/step-driver.ts";
 import type { Quota } from "../upkeep/space-quota.ts";
 import type { ClientProposer } from "./client-proposer.ts";
@@ -86,7 +85,7 @@ export const ALARM_NAMES: ReadonlyMap<number, string> = new Map(
 const [major = 0, minor = 0] = ETCD_API_VERSION.split(".").map(Number);
 const CLUSTER_VERSION: ClusterVersion = { major, minor };
 
-export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
+export class MaintenanceRequests {
   readonly #parts: MaintenanceRequestsParts;
 
   constructor(parts: MaintenanceRequestsParts) {

@@ -15,7 +15,7 @@ import type { HttpSource } from "../http/http-handler.ts";
 import { type LoadReportParts, reportLoad } from "../http/load-report.ts";
 import { type Integrity, openIntegrity } from "../integrity/open-integrity.ts";
 import { SlowRequestLog } from "../rpc/slow-request-log.ts";
-import type { KvApi } from "../rpc/store-api.ts";
+import type { KvRequests } from "./kv-requests.ts";
 import { openUpkeep, type Upkeep } from "../upkeep/open-upkeep.ts";
 import { pingVoters } from "../upkeep/peer-space.ts";
 import { type MaintenanceRequests, ALARM_NAMES } from "./maintenance-requests.ts";
@@ -209,7 +209,7 @@ function httpSource(
     isLearner,
     ...loadParts
   }: LoadReportParts & {
-    readonly kv: KvApi;
+    readonly kv: KvRequests;
     readonly maintenance: MaintenanceRequests;
     readonly consensus: Consensus;
     readonly upkeep: Upkeep;

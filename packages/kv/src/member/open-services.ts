@@ -25,9 +25,10 @@ import {
   createKvService,
   createLeaseService,
   createMaintenanceService,
-} from "../rpc/services.ts";
+} from "./services.ts";
 import { SlowRequestLog } from "../rpc/slow-request-log.ts";
-import type { KvApi, LeaseApi } from "../rpc/store-api.ts";
+import type { KvRequests } from "./kv-requests.ts";
+import type { LeaseRequests } from "./lease-requests.ts";
 import { takeTurns } from "../rpc/take-turns.ts";
 import { WatchBudget } from "../rpc/watch-budget.ts";
 import { createWatchService } from "../rpc/watch-service.ts";
@@ -42,8 +43,8 @@ import type { HeaderFactory } from "./response-headers.ts";
 import type { MemberContext } from "./surroundings.ts";
 
 interface ServiceParts {
-  readonly kv: KvApi;
-  readonly lease: LeaseApi;
+  readonly kv: KvRequests;
+  readonly lease: LeaseRequests;
   readonly maintenance: MaintenanceRequests;
   readonly users: AuthRequests;
   readonly access: Access;

@@ -21,8 +21,14 @@ import type { Clients } from "../fairness/clients.ts";
 import { DamagedDatabaseError } from "../mvcc/damaged-database-error.ts";
 import type { SlowRequestLog } from "./slow-request-log.ts";
 import { toRpcError } from "./status-codes.ts";
-import type { LeaderAvailability } from "./store-api.ts";
 import type { WatchBudget } from "./watch-budget.ts";
+
+/** Leader state for the `hasleader` metadata, which etcd's `WithRequireLeader` sends. */
+interface LeaderAvailability {
+  hasLeader(): boolean;
+  /** Calls `listener` each time the member has had no leader for three election timeouts. */
+  onLeaderMissing(listener: () => void): () => void;
+}
 
 export interface InterceptorDependencies {
   readonly leader: LeaderAvailability;

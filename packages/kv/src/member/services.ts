@@ -1,6 +1,7 @@
 /**
  * etcd's unary services and its Lease service, which also streams renewals. Each method delegates
- * to the member.
+ * to the member, which makes all decisions and returns the whole response. Refusals are
+ * `StoreError`s.
  */
 import { implement, type ServiceImplementation } from "@sagong/rpc";
 import {
@@ -10,11 +11,14 @@ import {
   LeaseService,
   MaintenanceService,
 } from "../gen/rpc.ts";
-import { streamRenewals } from "./lease-renewals.ts";
-import type { AuthApi, ClusterApi, KvApi, LeaseApi, MaintenanceApi } from "./store-api.ts";
+import { streamRenewals } from "../rpc/lease-renewals.ts";
+import type { AuthRequests } from "./auth-requests.ts";
+import type { MaintenanceRequests } from "./maintenance-requests.ts";
+import type { KvRequests } from "./kv-requests.ts";
+import type { LeaseRequests } from "./lease-requests.ts";
 
 /** Creates the gRPC service etcdserverpb.KV. */
-export function createKvService(kv: KvApi): ServiceImplementation {
+export function createKvService(kv: KvRequests): ServiceImplementation {
   return implement(KvService, {
     range: (request, call) => kv.range(request, call),
     rangeStream: (request, call) => kv.rangeStream(request, call),
@@ -26,7 +30,7 @@ export function createKvService(kv: KvApi): ServiceImplementation {
 }
 
 /** Creates the gRPC service etcdserverpb.Lease. */
-export function createLeaseService(lease: LeaseApi): ServiceImplementation {
+export function createLeaseService(lease: LeaseRequests): ServiceImplementation {
   return implement(LeaseService, {
     leaseGrant: (request, call) => lease.grant(request, call),
     leaseRevoke: (request, call) => lease.revoke(request, call),
@@ -38,7 +42,7 @@ export function createLeaseService(lease: LeaseApi): ServiceImplementation {
 }
 
 /** etcdserverpb.Cluster, for clients. Also served on the peer port, for members that are not the leader. */
-export function createClusterService(cluster: ClusterApi): ServiceImplementation {
+export function createClusterService(cluster: MaintenanceRequests): ServiceImplementation {
   return implement(ClusterService, {
     memberAdd: (request) => cluster.memberAdd(request),
     memberRemove: (request) => cluster.memberRemove(request),
@@ -49,7 +53,7 @@ export function createClusterService(cluster: ClusterApi): ServiceImplementation
 }
 
 /** Creates the gRPC service etcdserverpb.Maintenance. */
-export function createMaintenanceService(maintenance: MaintenanceApi): ServiceImplementation {
+export function createMaintenanceService(maintenance: MaintenanceRequests): ServiceImplementation {
   return implement(MaintenanceService, {
     alarm: (request, call) => maintenance.alarm(request, call),
     downgrade: (request, call) => maintenance.downgrade(request, call),
@@ -63,7 +67,7 @@ export function createMaintenanceService(maintenance: MaintenanceApi): ServiceIm
 }
 
 /** Creates the gRPC service etcdserverpb.Auth. */
-export function createAuthService(auth: AuthApi): ServiceImplementation {
+export function createAuthService(auth: AuthRequests): ServiceImplementation {
   return implement(AuthService, {
     authenticate: (request) => auth.authenticate(request),
     authStatus: () => auth.status(),
