@@ -1,6 +1,7 @@
 /** Requests to the API server of a data folder's cluster. */
 import { join } from "node:path";
 import { POD_CHECK_PATH, type PodCheckResult } from "@sagong/api/extensions";
+import { startDeadline } from "@sagong/client/objects";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { loadKubeconfig, RestConnection } from "@sagong/client/rest";
 import type { WaitDependencies } from "@sagong/orchestrator/parts";
@@ -15,24 +16,14 @@ export async function readFromCluster(
   { clock, signal }: WaitDependencies,
 ): Promise<unknown> {
   const kubeconfig = join(dataDir, "kubeconfig");
-  const connection = new RestConnection(
+  using connection = new RestConnection(
     loadKubeconfig({ path: kubeconfig, context: KUBECONFIG_CONTEXT, isUntrusted: true }),
   );
-  const late = new AbortController();
-  const limit = clock.schedule(limitMs, () => late.abort());
+  using limit = startDeadline(clock, { ms: limitMs, signal });
   try {
-    return await connection.json({
-      method: "GET",
-      path,
-      signal: AbortSignal.any([signal, late.signal]),
-    });
+    return await connection.json({ method: "GET", path, signal: limit.signal });
   } catch (cause) {
-    throw late.signal.aborted
-      ? new Error(`no answer within ${limitMs / 1_000} s`, { cause })
-      : cause;
-  } finally {
-    limit.cancel();
-    connection.close();
+    throw limit.hasPassed() ? new Error(`no answer within ${limitMs / 1_000} s`, { cause }) : cause;
   }
 }
 

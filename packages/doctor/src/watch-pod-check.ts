@@ -41,10 +41,11 @@ const FRESH_CHECK_MS = 5_000;
 export function watchPodCheck(options: PodCheckOptions, context: PodCheckContext): PodCheckWatch {
   const closing = new AbortController();
   const signal = AbortSignal.any([closing.signal, context.io.signal]);
-  let onReport: (() => void) | undefined;
-  const first = new Promise<void>((resolve) => (onReport = resolve));
-  const ended = reportPodCheck(options, { ...context, io: { ...context.io, signal } }, () =>
-    onReport?.(),
+  const { promise: first, resolve: onReport } = Promise.withResolvers<void>();
+  const ended = reportPodCheck(
+    options,
+    { ...context, io: { ...context.io, signal } },
+    onReport,
   ).catch((error: unknown) => {
     if (!signal.aborted) context.say(`Cannot check whether pods work: ${errorText(error)}`);
   });

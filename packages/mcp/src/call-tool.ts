@@ -21,10 +21,8 @@ export async function callTool(
   { tool, input }: { readonly tool: Tool; readonly input: ToolInput },
   { maxAnswerBytes, timeoutMs }: CallLimits,
 ): Promise<CallToolResult> {
-  const { signal, hasPassed, cancel } = startDeadline(base.clock, {
-    ms: timeoutMs,
-    signal: base.signal,
-  });
+  using deadline = startDeadline(base.clock, { ms: timeoutMs, signal: base.signal });
+  const { signal, hasPassed } = deadline;
   const warnings = new Set<string>();
   const calls = base.calls.withOptions({ signal, onWarning: (text) => warnings.add(text) });
   const secrets = new AnswerMask();
@@ -59,7 +57,5 @@ export async function callTool(
       isError: true,
       content: [{ type: "text", text: format({ error: errorLine(error, "") }).text }],
     };
-  } finally {
-    cancel();
   }
 }

@@ -68,16 +68,10 @@ async function withSession(
   const context = place.flags.get("--context")?.at(-1);
   const config = findKubeconfig({ kubeconfig: typedKubeconfig(place, io), context, env: io.env });
   if (config.sshServers) return []; // ssh may ask questions, which a completion cannot show.
-  const connection = new RestConnection(config, { isQuiet: true });
+  using connection = new RestConnection(config, { isQuiet: true });
   const signal = AbortSignal.any([io.signal, AbortSignal.timeout(TIMEOUT_MS)]);
   const namespace = place.flags.get("--namespace")?.at(-1);
-  try {
-    return candidatesOf(
-      await read(await openSession(connection, config, { io, signal, namespace })),
-    );
-  } finally {
-    connection.close();
-  }
+  return candidatesOf(await read(await openSession(connection, config, { io, signal, namespace })));
 }
 
 /** The types that the command can work on. A type gets its group only if its name is taken. */

@@ -180,8 +180,8 @@ async function runInSession<F>(
     io,
   }: { readonly config: Kubeconfig; readonly flags: F & ConnectionFlags; readonly io: Io },
 ): Promise<number> {
-  const limit = startDeadline(realClock(), { ms: flags.requestTimeout, signal: io.signal });
-  const connection = new RestConnection(config, { statusLine: io.statusLine });
+  using limit = startDeadline(realClock(), { ms: flags.requestTimeout, signal: io.signal });
+  using connection = new RestConnection(config, { statusLine: io.statusLine });
   try {
     const session = await openSession(connection, config, {
       io,
@@ -195,8 +195,5 @@ async function runInSession<F>(
     if (!(error instanceof ConnectionError)) throw error;
     const { explainStoppedCluster } = await import("@sagong/apps/project"); // Rarely needed.
     throw explainStoppedCluster(error, config, io.env) ?? error;
-  } finally {
-    limit.cancel();
-    connection.close();
   }
 }

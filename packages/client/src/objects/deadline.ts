@@ -1,6 +1,6 @@
 import { type Clock } from "@sagong/base";
 
-export interface Deadline {
+export interface Deadline extends Disposable {
   /** Aborted by the deadline or by the given signal, whichever comes first. */
   readonly signal: AbortSignal;
   readonly hasPassed: () => boolean;
@@ -12,13 +12,15 @@ export function startDeadline(
   clock: Clock,
   { ms, signal }: { readonly ms: number; readonly signal: AbortSignal },
 ): Deadline {
-  if (ms <= 0) return { signal, hasPassed: () => false, cancel: () => {} };
+  if (ms <= 0)
+    return { signal, hasPassed: () => false, cancel: () => {}, [Symbol.dispose]: () => {} };
   const controller = new AbortController();
   const timer = clock.schedule(ms, () => controller.abort(new TimeoutError()));
   return {
     signal: AbortSignal.any([signal, controller.signal]),
     hasPassed: () => controller.signal.aborted,
     cancel: () => timer.cancel(),
+    [Symbol.dispose]: () => timer.cancel(),
   };
 }
 

@@ -171,6 +171,10 @@ export class RestConnection {
     return connection;
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   close(): void {
     this.#closing.abort();
     this.#agent.destroy();

@@ -64,6 +64,10 @@ export class SnapshotFile {
     );
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   close(): Promise<void> {
     return this.#file.close();
   }

@@ -42,22 +42,19 @@ const ALONE_ELECTION_TIMEOUTS = 2;
 const WAITERS_MAX = 100_000;
 
 export class StartupGate {
+  readonly #ended = Promise.withResolvers<void>();
   /** Resolves when the member has caught up or is closed. It has no timeout, unlike `wait`. */
-  readonly ended: Promise<void>;
+  readonly ended: Promise<void> = this.#ended.promise;
   readonly #options: StartupGateOptions;
   readonly #waiters = new Set<Waiter>();
   readonly #unsubscribe: () => void;
   #timer: Timer;
-  #onEnd: (() => void) | undefined;
   #phase: "behind" | "open" | "closed" = "behind";
   #isReading = false;
   #hasWarned = false;
 
   constructor(options: StartupGateOptions) {
     this.#options = options;
-    this.ended = new Promise((resolve) => {
-      this.#onEnd = resolve;
-    });
     this.#unsubscribe = options.raft.onLeaderChange(() => void this.#catchUpByRead());
     this.#timer = this.#scheduleCheck();
     void this.#catchUpByRead();
@@ -137,7 +134,7 @@ export class StartupGate {
       else reject(new StoreError("stopped"));
     }
     this.#waiters.clear();
-    this.#onEnd?.();
+    this.#ended.resolve();
   }
 }
 

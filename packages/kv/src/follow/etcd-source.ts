@@ -189,15 +189,13 @@ export class EtcdSource {
     use: (contents: SnapshotContents) => Promise<T>,
   ): Promise<T> {
     const download = async (): Promise<T> => {
-      let file: SnapshotFile | undefined;
       try {
         // The member that answers this read is current, and also sends the snapshot.
         await this.header(signal);
         await saveSnapshot(this.#client.snapshot({ signal }), this.#snapshotPath);
-        file = await SnapshotFile.open(this.#snapshotPath);
+        await using file = await SnapshotFile.open(this.#snapshotPath);
         return await use(new SnapshotContents(file.database));
       } finally {
-        await file?.close();
         await rm(this.#snapshotPath, { force: true });
       }
     };

@@ -120,25 +120,20 @@ export function openIntegrity(around: IntegrityDependencies): Integrity {
 }
 
 class StartGate implements Gate {
-  readonly opened: Promise<void>;
+  readonly #opened = Promise.withResolvers<void>();
+  readonly opened: Promise<void> = this.#opened.promise;
   isOpen = false;
-  #open: () => void = () => {};
-  #refuse: (error: unknown) => void = () => {};
 
   constructor() {
-    this.opened = new Promise((resolve, reject) => {
-      this.#open = resolve;
-      this.#refuse = reject;
-    });
     this.opened.catch(() => {}); // There may be no client that waits for this promise.
   }
 
   open(): void {
     this.isOpen = true;
-    this.#open();
+    this.#opened.resolve();
   }
 
   refuse(error: unknown): void {
-    this.#refuse(error);
+    this.#opened.reject(error);
   }
 }

@@ -6,7 +6,7 @@
  *     member/wal/SEQUENCE-INDEX.wal   the log, or in --wal-dir; INDEX is a segment's first entry
  */
 import { existsSync } from "node:fs";
-import { mkdtemp, readdir, readFile, rm, symlink } from "node:fs/promises";
+import { mkdtempDisposable, readdir, readFile, symlink } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import { crc32c } from "@sagong/base";
 import { MessageDecodeError } from "@sagong/rpc/message";
@@ -82,22 +82,19 @@ export class EtcdFiles {
       const advice = "If etcd ran with --wal-dir, give the same flag";
       throw new TakeoverRefusal(`${this.walDir} holds no log of etcd`, advice);
     }
-    const folder = await mkdtemp(join(this.#member, "sagong.lock-"));
+    await using temporary = await mkdtempDisposable(join(this.#member, "sagong.lock-"));
+    const folder = temporary.path;
+    await symlink(resolve(last), join(folder, "LOCK"));
+    const lock = await levelDatabases
+      .open(folder, { writeBufferBytes: LOCK_BUFFER_BYTES })
+      .catch((error: unknown) => {
+        if (!isLocked(error)) throw error;
+        throw new TakeoverRefusal(`another process has locked ${last}`, "Stop etcd first");
+      });
     try {
-      await symlink(resolve(last), join(folder, "LOCK"));
-      const lock = await levelDatabases
-        .open(folder, { writeBufferBytes: LOCK_BUFFER_BYTES })
-        .catch((error: unknown) => {
-          if (!isLocked(error)) throw error;
-          throw new TakeoverRefusal(`another process has locked ${last}`, "Stop etcd first");
-        });
-      try {
-        return await action();
-      } finally {
-        await lock.close();
-      }
+      return await action();
     } finally {
-      await rm(folder, { recursive: true, force: true });
+      await lock.close();
     }
   }
 }

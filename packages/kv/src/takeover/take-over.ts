@@ -93,32 +93,28 @@ async function copyMember(
   }
   // The caller compares the log's end again, which covers the time until the second lock.
   const logEnd = (await files.withLock(() => files.readLogEnd())) ?? "";
-  const file = await SnapshotFile.open(files.database);
-  try {
-    logger.info("taking over etcd's data directory", { databaseBytes: file.database.sizeBytes });
-    const facts = readDatabaseFacts(file.database);
-    const contents = new SnapshotContents(file.database);
-    const start = planTakeover(
-      { facts, contents, ...(await files.readLog(facts.index)) },
-      {
-        name: config.name,
-        minTtlSeconds: minTtlSeconds(config.electionTimeoutMs),
-        copyId: randomId(),
-      },
-    );
-    const revision = await files.withLock(() =>
-      writeCopy({ contents, start, logEnd }, config, dependencies),
-    );
-    logger.info("took over etcd's data directory", {
-      revision,
-      appliedIndex: start.position.index,
-      logEntries: start.entries.length,
-      members: start.identity.members.length,
-      tookMs: Math.round(clock.monotonicMs() - startedMs),
-    });
-  } finally {
-    await file.close();
-  }
+  await using file = await SnapshotFile.open(files.database);
+  logger.info("taking over etcd's data directory", { databaseBytes: file.database.sizeBytes });
+  const facts = readDatabaseFacts(file.database);
+  const contents = new SnapshotContents(file.database);
+  const start = planTakeover(
+    { facts, contents, ...(await files.readLog(facts.index)) },
+    {
+      name: config.name,
+      minTtlSeconds: minTtlSeconds(config.electionTimeoutMs),
+      copyId: randomId(),
+    },
+  );
+  const revision = await files.withLock(() =>
+    writeCopy({ contents, start, logEnd }, config, dependencies),
+  );
+  logger.info("took over etcd's data directory", {
+    revision,
+    appliedIndex: start.position.index,
+    logEntries: start.entries.length,
+    members: start.identity.members.length,
+    tookMs: Math.round(clock.monotonicMs() - startedMs),
+  });
 }
 
 /** Returns the revision of the state. The caller holds the lock. */

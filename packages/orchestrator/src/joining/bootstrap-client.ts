@@ -78,17 +78,14 @@ async function chooseServerUrl(
   { clock, signal }: WaitDependencies,
 ): Promise<string> {
   const server = `https://${endpoint}`;
-  const limit = startDeadline(clock, { ms: ANSWER_MS, signal });
-  const connection = new RestConnection(kubeconfigFor({ ...info, server }));
+  using limit = startDeadline(clock, { ms: ANSWER_MS, signal });
+  using connection = new RestConnection(kubeconfigFor({ ...info, server }));
   try {
     await connection.json({ method: "GET", path: "/version", signal: limit.signal });
     return server;
   } catch {
     signal.throwIfAborted();
     return info.server; // The server is behind another name or a forwarded port, so its certificate has another name.
-  } finally {
-    limit.cancel();
-    connection.close();
   }
 }
 

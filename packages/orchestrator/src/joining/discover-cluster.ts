@@ -77,7 +77,7 @@ async function fetchInfo(
   endpoint: string,
   { clock, signal }: WaitDependencies,
 ): Promise<ConfigMap> {
-  const limit = startDeadline(clock, { ms: ANSWER_MS, signal });
+  using limit = startDeadline(clock, { ms: ANSWER_MS, signal });
   const url = `https://${endpoint}${resourcePath(CONFIG_MAPS, CLUSTER_INFO)}`;
   // The server's CA is not known yet. Therefore the content is verified by its signature.
   const request = httpsRequest(url, {
@@ -101,8 +101,6 @@ async function fetchInfo(
         cause: error,
       },
     );
-  } finally {
-    limit.cancel();
   }
 }
 

@@ -67,6 +67,10 @@ export async function writeKubeconfigs(
  * Connects with the administrator's context explicitly, because the user may have changed the
  * current context.
  */
-export function connectAsAdmin(kubeconfig: string, clock: Clock): ConnectedClient {
-  return connectWithKubeconfig(kubeconfig, { clock, context: KUBECONFIG_CONTEXT });
+export function connectAsAdmin(
+  kubeconfig: string,
+  clock: Clock,
+): ConnectedClient & AsyncDisposable {
+  const connected = connectWithKubeconfig(kubeconfig, { clock, context: KUBECONFIG_CONTEXT });
+  return { ...connected, [Symbol.asyncDispose]: () => connected.client.close() };
 }

@@ -22,7 +22,8 @@ export async function joinCommands(
   layout: ClusterLayout,
   { clock, signal }: WaitDependencies,
 ): Promise<JoinCommands> {
-  const { client, config } = connectAsAdmin(layout.kubeconfig, clock);
+  await using admin = connectAsAdmin(layout.kubeconfig, clock);
+  const { client, config } = admin;
   const info: ClusterInfo = { server: joinServerOf(layout), ca: config.caData ?? "" };
   const commandFor = async (isForControlPlane: boolean): Promise<string> => {
     const kind = { isForControlPlane, description: "made by a start" };
@@ -36,10 +37,6 @@ export async function joinCommands(
     await waitUntil(isStored, TOKEN_MS, { clock, signal });
     return joinCommand(info, token, kind);
   };
-  try {
-    const [controlPlane, node] = await Promise.all([commandFor(true), commandFor(false)]);
-    return { controlPlane, node };
-  } finally {
-    await client.close();
-  }
+  const [controlPlane, node] = await Promise.all([commandFor(true), commandFor(false)]);
+  return { controlPlane, node };
 }

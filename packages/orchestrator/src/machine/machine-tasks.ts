@@ -54,29 +54,20 @@ export class MachineTasks {
   readonly #dependencies: MachineTasksDependencies;
   readonly #closing = new AbortController();
   readonly #done: Promise<void>;
+  readonly #removed = Promise.withResolvers<never>();
   /** Rejects with `MachineRemovedError` after the machine was removed from the cluster. */
-  readonly removed: Promise<never>;
+  readonly removed: Promise<never> = this.#removed.promise;
+  readonly #checked = Promise.withResolvers<void>();
   /** Resolves after the first answer from the cluster. */
-  readonly checked: Promise<void>;
+  readonly checked: Promise<void> = this.#checked.promise;
+  readonly #registered = Promise.withResolvers<void>();
   /** Resolves when the machine's node has the machine's ID and role. */
-  readonly registered: Promise<void>;
-  #resolveChecked: () => void = () => {};
-  #resolveRegistered: () => void = () => {};
-  #remove: (error: MachineRemovedError) => void = () => {};
+  readonly registered: Promise<void> = this.#registered.promise;
 
   constructor(options: MachineTasksOptions, dependencies: MachineTasksDependencies) {
     this.#options = options;
     this.#dependencies = dependencies;
-    this.removed = new Promise((_, reject) => {
-      this.#remove = reject;
-    });
     this.removed.catch(() => {}); // Prevents an unhandled rejection while no caller awaits it.
-    this.checked = new Promise((resolve) => {
-      this.#resolveChecked = resolve;
-    });
-    this.registered = new Promise((resolve) => {
-      this.#resolveRegistered = resolve;
-    });
     this.#done = this.#poll();
   }
 
@@ -91,7 +82,7 @@ export class MachineTasks {
     while (!signal.aborted) {
       try {
         const isRemoved = await this.#check();
-        this.#resolveChecked();
+        this.#checked.resolve();
         if (isRemoved) return;
       } catch (error) {
         if (isCertificateRevoked(error)) return this.#handleRemoval();
@@ -120,7 +111,7 @@ export class MachineTasks {
       if (node) await this.#register();
       return false;
     }
-    this.#resolveRegistered();
+    this.#registered.resolve();
     const known = certificatesOf(node);
     const added = this.#options.certificates().filter((serial) => !known.includes(serial));
     if (added.length > 0)
@@ -140,12 +131,12 @@ export class MachineTasks {
   #handleRemoval(): void {
     const { nodeName: name, isControlPlane, dataDir } = this.#options;
     const again = isControlPlane ? "join --control-plane" : "join";
-    this.#remove(
+    this.#removed.reject(
       new MachineRemovedError(
         `machine ${name} was removed from the cluster; to join again, move ${dataDir} aside and run \`sagong ${again}\` with a new token. That folder may have the only copy of its volumes`,
       ),
     );
-    this.#resolveChecked();
+    this.#checked.resolve();
   }
 
   async #register(): Promise<void> {
@@ -155,7 +146,7 @@ export class MachineTasks {
     const patch = { metadata: { annotations, labels } };
     const { signal } = this.#closing;
     await this.#dependencies.client.patch(NODES, { name }, patch, { type: "merge", signal });
-    this.#resolveRegistered();
+    this.#registered.resolve();
   }
 
   async #handleRequests(node: Node): Promise<void> {

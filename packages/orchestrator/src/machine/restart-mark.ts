@@ -57,12 +57,10 @@ async function withClient(
   { clock, progress }: Dependencies,
   work: (client: ObjectClient) => Promise<void>,
 ): Promise<void> {
-  const { client } = connectAsAdmin(kubeconfig, clock);
+  await using admin = connectAsAdmin(kubeconfig, clock);
   try {
-    await work(client);
+    await work(admin.client);
   } catch (error) {
     progress.say(`Cannot change the node's annotation ${SERVICE_RESTART}: ${errorText(error)}`);
-  } finally {
-    await client.close();
   }
 }

@@ -39,8 +39,8 @@ export class ControlLoops implements RunningComponent {
   }
 
   #start(isRestart: boolean): void {
-    let onStarted = (): void => {};
-    this.#started = new Promise((resolve) => (onStarted = resolve));
+    const { promise, resolve: onStarted } = Promise.withResolvers<void>();
+    this.#started = promise;
     this.#running = this.#startLoops({ isRestart, onStarted });
   }
 }

@@ -39,9 +39,9 @@ type DiskState = "in order" | "disk full" | "quota reached";
 
 export class DiskWatch {
   readonly #options: DiskWatchOptions;
+  readonly #lost = Promise.withResolvers<never>();
   /** Rejects with `ClusterError` when the data that the cluster needs is gone. */
-  readonly lost: Promise<never>;
-  #lose: (error: ClusterError) => void = () => {};
+  readonly lost: Promise<never> = this.#lost.promise;
   #space: DiskReserve = { freeBytes: Infinity, totalBytes: Infinity };
   #checks = 0;
   #seen: DiskState | undefined;
@@ -51,9 +51,6 @@ export class DiskWatch {
 
   constructor(options: DiskWatchOptions) {
     this.#options = options;
-    this.lost = new Promise((_, reject) => {
-      this.#lose = reject;
-    });
     this.lost.catch(() => {}); // Prevents an unhandled rejection while no caller awaits it.
   }
 
@@ -113,7 +110,7 @@ export class DiskWatch {
     this.close();
     const { dataDir, say } = this.#options;
     say(`The data in ${dataDir} was deleted while the cluster was running: stopping the cluster.`);
-    this.#lose(
+    this.#lost.reject(
       new ClusterError(
         `stopped because the data in ${dataDir} was deleted; restore it, or move the whole folder aside and start a new cluster`,
       ),

@@ -30,10 +30,6 @@ export async function publishCa(
   layout: ClusterLayout,
   { clock, ca }: { readonly clock: Clock; readonly ca: string },
 ): Promise<void> {
-  const { client } = connectAsAdmin(localKubeconfig(layout), clock);
-  try {
-    await publishCaCertificate(ca, client);
-  } finally {
-    await client.close();
-  }
+  await using admin = connectAsAdmin(localKubeconfig(layout), clock);
+  await publishCaCertificate(ca, admin.client);
 }

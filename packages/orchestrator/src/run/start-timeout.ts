@@ -53,6 +53,7 @@ export function startTimeout(
     signal: AbortSignal.any([signal, controller.signal]),
     hasPassed: () => controller.signal.aborted,
     cancel: () => timer.cancel(),
+    [Symbol.dispose]: () => timer.cancel(),
   };
 }
 

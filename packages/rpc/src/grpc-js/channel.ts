@@ -165,18 +165,15 @@ class GrpcJsChannel implements Channel {
     const refusal = this.#startError(options);
     if (refusal) throw refusal;
     const over = new Interruption();
-    let settle: { resolve(response: Response): void; reject(error: unknown): void } | undefined;
-    const result = new Promise<Response>((resolve, reject) => {
-      settle = { resolve, reject };
-    });
+    const { promise: result, ...settle } = Promise.withResolvers<Response>();
     const call = this.#client.makeClientStreamRequest(
       ...argumentsFor(method),
       toGrpcMetadata(options.metadata),
       grpcOptions(options),
       (error, response) => {
         over.interrupt(undefined);
-        if (error) settle?.reject(error);
-        else if (response !== undefined) settle?.resolve(response);
+        if (error) settle.reject(error);
+        else if (response !== undefined) settle.resolve(response);
       },
     );
     const done = this.#track(call, options);
@@ -189,7 +186,7 @@ class GrpcJsChannel implements Channel {
       }
     };
     send().catch((error: unknown) => {
-      settle?.reject(error); // Has no effect if the call is already over and interrupted this loop.
+      settle.reject(error); // Has no effect if the call is already over and interrupted this loop.
       void iterator.return?.().catch(() => {}); // Errors from the iterator no longer matter.
     });
     try {

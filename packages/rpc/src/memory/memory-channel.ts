@@ -247,10 +247,7 @@ class MemoryChannel implements LocalChannel {
 
   #openCall(options: CallOptions): OpenCall {
     const controller = new AbortController();
-    let reject: (error: RpcError) => void = () => {};
-    const cut = new Promise<never>((_, fail) => {
-      reject = fail;
-    });
+    const { promise: cut, reject } = Promise.withResolvers<never>();
     cut.catch(() => {}); // Only callers that wait for this promise need its error.
     let timer: Timer | undefined;
     const abort = (error: RpcError): void => {

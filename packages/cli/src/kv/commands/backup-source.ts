@@ -76,13 +76,10 @@ export async function withFile(
   use: (file: SnapshotFile) => Promise<void>,
 ): Promise<void> {
   const { SnapshotFile } = await import("@sagong/kv/backup");
-  let file: SnapshotFile | undefined;
   try {
-    file = await SnapshotFile.open(path);
+    await using file = await SnapshotFile.open(path);
     await use(file);
   } catch (error) {
     throw new KvError(KV_EXIT.failure, `${path}: ${errorText(error)}`);
-  } finally {
-    await file?.close();
   }
 }

@@ -37,7 +37,7 @@ export async function withBackup<T>(
   // time.
   const base = bases.findLast(({ timeMs }) => timeMs <= (atMs ?? Infinity)) ?? bases.at(-1);
   if (!base) throw new Error(`${dir}: there is no snapshot up to revision ${revision}`);
-  const file = await SnapshotFile.open(base.path).catch((error: unknown) => {
+  await using file = await SnapshotFile.open(base.path).catch((error: unknown) => {
     throw withFileName(base.path, error);
   });
   try {
@@ -49,8 +49,6 @@ export async function withBackup<T>(
     return await use(new StateAtRevision(contents, records, revision), revision);
   } catch (error) {
     throw error instanceof DamagedFileError ? withFileName(base.path, error) : error;
-  } finally {
-    await file.close();
   }
 }
 

@@ -130,13 +130,9 @@ export class SnapshotSeries {
  * no backup was running.
  */
 async function authFingerprintOf(path: string): Promise<string> {
-  const file = await SnapshotFile.open(path);
-  try {
-    const state = new SnapshotContents(file.database).authState();
-    return authFingerprint(state?.revision ?? 0, state?.enabled ?? false);
-  } finally {
-    await file.close();
-  }
+  await using file = await SnapshotFile.open(path);
+  const state = new SnapshotContents(file.database).authState();
+  return authFingerprint(state?.revision ?? 0, state?.enabled ?? false);
 }
 
 /**
@@ -149,15 +145,11 @@ function authFingerprint(revision: number, isEnabled: boolean): string {
 
 /** Checks a snapshot and returns its revision. Rejects if the file could not be restored. */
 async function verifySnapshotFile(path: string): Promise<number> {
-  const file = await SnapshotFile.open(path);
-  try {
-    const versions = new SnapshotContents(file.database).versions();
-    for (let count = 1; ; count++) {
-      const next = versions.next();
-      if (next.done) return next.value;
-      if (count % TURN_VERSIONS === 0) await new Promise((resolve) => setImmediate(resolve));
-    }
-  } finally {
-    await file.close();
+  await using file = await SnapshotFile.open(path);
+  const versions = new SnapshotContents(file.database).versions();
+  for (let count = 1; ; count++) {
+    const next = versions.next();
+    if (next.done) return next.value;
+    if (count % TURN_VERSIONS === 0) await new Promise((resolve) => setImmediate(resolve));
   }
 }

@@ -66,8 +66,9 @@ const MODULE_CHECK_MS = 500;
 const MODULE_KEY = "module";
 
 export class NodeNetwork {
+  readonly #ready = Promise.withResolvers<void>();
   /** Resolves when the node has its address ranges. */
-  readonly ready: Promise<void>;
+  readonly ready: Promise<void> = this.#ready.promise;
   readonly #options: NodeNetworkOptions;
   readonly #dependencies: NodeNetworkDependencies;
   readonly #nodes: Informer<Node>;
@@ -80,7 +81,6 @@ export class NodeNetwork {
   /** Keeps the ranges of deleted nodes, because open connections still send to them. */
   readonly #encryptedRanges = new Set<string>();
   readonly #bridge: BridgeFilter;
-  #setReady: () => void = () => {};
   #ranges = "";
   /** Reason why policies do not apply between pods of this node. */
   #unenforcedReason: string | undefined;
@@ -106,9 +106,6 @@ export class NodeNetwork {
     this.#policies = hasRoutes
       ? new NodePolicies({ nodeName, table: tables.policies }, dependencies)
       : undefined;
-    this.ready = new Promise((resolve) => {
-      this.#setReady = resolve;
-    });
   }
 
   start(): void {
@@ -167,7 +164,7 @@ export class NodeNetwork {
     this.#ranges = podCidrs.join();
     logger.info("the node has its pod addresses", { podCidrs: usable.join(), mtu });
     onReady();
-    this.#setReady();
+    this.#ready.resolve();
   }
 
   /** Leaves out the IPv6 range if pods cannot use it. The plug-ins would refuse every pod. */

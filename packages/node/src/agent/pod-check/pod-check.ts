@@ -43,8 +43,7 @@ export class PodCheck {
   readonly #options: PodCheckOptions;
   readonly #dependencies: PodCheckDependencies;
   readonly #closing = new AbortController();
-  readonly #allowed: Promise<void>;
-  #allow: () => void = () => {};
+  readonly #allowed = Promise.withResolvers<void>();
   /** The running check. Stays set until its pods are removed. */
   #running: Promise<PodCheckResult> | undefined;
   #last: PodCheckResult | undefined;
@@ -54,9 +53,6 @@ export class PodCheck {
   constructor(options: PodCheckOptions, dependencies: PodCheckDependencies) {
     this.#options = options;
     this.#dependencies = dependencies;
-    this.#allowed = new Promise((resolve) => {
-      this.#allow = resolve;
-    });
   }
 
   /** The message for the Node's condition. Undefined unless the last check has failed. */
@@ -74,7 +70,7 @@ export class PodCheck {
 
   /** Called when the node can start pods. Checks wait for this. */
   start(): void {
-    this.#allow();
+    this.#allowed.resolve();
   }
 
   /**
@@ -102,7 +98,7 @@ export class PodCheck {
   async close(): Promise<void> {
     this.#closing.abort(new Error("closed"));
     this.#retry?.cancel();
-    this.#allow();
+    this.#allowed.resolve();
     await this.#running;
   }
 
@@ -119,7 +115,7 @@ export class PodCheck {
       return skippedResult("Pods have neither containers of runc nor networks of their own");
     // Plug-ins such as Calico refuse a pod that has no API object.
     if (network?.hasRoutes === false) return skippedResult("Other CNI plug-ins connect the pods");
-    await this.#allowed;
+    await this.#allowed.promise;
     if (signal.aborted) return skippedResult("The node is stopping");
     const plan = this.#plan(await this.#choosePatienceMs());
     const steps = await runProbes(plan, { ...this.#dependencies, signal }).catch(

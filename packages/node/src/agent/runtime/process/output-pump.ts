@@ -71,17 +71,13 @@ export class OutputPump {
    * Resolves when the container ends. After that, slow clients are not waited for, so that the log
    * is complete.
    */
-  readonly #finishing: Promise<void>;
-  #finish: () => void = () => {};
+  readonly #finishing = Promise.withResolvers<void>();
   #writeEnds: number[] = [];
 
   /** Opens both pipes, which must exist. Data stays in them until the wrapper starts. */
   constructor(options: OutputPumpOptions) {
     this.#clock = options.clock;
     this.#agentFile = join(options.folder, "agent");
-    this.#finishing = new Promise((resolve) => {
-      this.#finish = resolve;
-    });
     this.#writer = new CriLogWriter({
       path: options.logPath,
       clock: options.clock,
@@ -122,7 +118,7 @@ export class OutputPump {
   /** Resolves when all output is in the log file. Closes pipes that stay open for too long. */
   async finish(): Promise<void> {
     this.release();
-    this.#finish();
+    this.#finishing.resolve();
     for (const { socket, fd } of this.#pipes) pollPipeEnd(socket, fd, { clock: this.#clock });
     let timer: Timer | undefined;
     const limit = new Promise<void>((resolve) => {
@@ -157,7 +153,7 @@ export class OutputPump {
       }
       for (const { [stream]: client } of this.#taps) {
         if (client.destroyed || client.write(chunk)) continue;
-        waits.push(Promise.race([waitForDrain(client), this.#finishing]));
+        waits.push(Promise.race([waitForDrain(client), this.#finishing.promise]));
       }
       if (waits.length === 0) return;
       socket.pause();

@@ -113,10 +113,7 @@ async function openOverSpdy(
   const gone = new AbortController();
   const watch = new SessionKeepalive(clock);
   const streams = new Map<string, Duplex>();
-  let complete = (): void => {};
-  const opened = new Promise<void>((resolve) => {
-    complete = resolve;
-  });
+  const { promise: opened, resolve: complete } = Promise.withResolvers<void>();
   const connection = new SpdyConnection(carrier, {
     role: "server",
     onActivity: watch.touch,
