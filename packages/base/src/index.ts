@@ -18,15 +18,7 @@ export {
 // Programmer errors
 export { AssertionError, assert, assertDefined, unreachable } from "./assert.ts";
 // Time and randomness, as parameters
-export {
-  type AbortSignalLike,
-  type Clock,
-  delay,
-  sleep,
-  type Timer,
-  untilNextPeriod,
-  VirtualClock,
-} from "./clock.ts";
+export { type Clock, delay, sleep, type Timer, untilNextPeriod, VirtualClock } from "./clock.ts";
 export { untilAborted } from "./until-aborted.ts";
 export { reportSlowWait } from "./report-slow-wait.ts";
 export { Backoff, backoffMs, type BackoffPolicy } from "./backoff.ts";

@@ -1,6 +1,6 @@
 export type { CallName, ConsoleCalls } from "./protocol/calls.ts";
 export type { OpeningRequest } from "./protocol/stream.ts";
 export { CALL_NAMES } from "./server/calls.ts";
-export { type ConsoleOptions, type ConsoleServer, startConsole } from "./server/start-console.ts";
-export type { StoreChoice, StoreConnection } from "./server/store/store-access.ts";
+export { type ConsoleOptions, startConsole } from "./server/start-console.ts";
+export type { StoreChoice } from "./server/store/store-access.ts";
 export { CONSOLE_PATHS } from "./server/answer-request.ts";

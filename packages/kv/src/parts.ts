@@ -32,20 +32,13 @@ export { DiskBudget } from "./backend/disk-budget.ts";
 export { LevelBackend } from "./backend/level-backend.ts";
 // Identity
 export { findExistingCluster } from "./cluster/find-existing-cluster.ts";
-export {
-  type ClusterIdentity,
-  deriveIdentity,
-  idText,
-  type MemberIdentity,
-} from "./cluster/identity.ts";
+export { type ClusterIdentity, deriveIdentity, type MemberIdentity } from "./cluster/identity.ts";
 // The member around its state
 export { MemberRemovedError } from "./cluster/membership-follower.ts";
 export type { MemberDependencies } from "./member/surroundings.ts";
 export { type RunningMember, startMember } from "./member/member.ts";
-export type { MemberParts } from "./member/open-parts.ts";
 // Metrics
 export { MetricsRegistry } from "@sagong/base";
-export { createStoreMetrics, type StoreMetrics } from "./http/store-metrics.ts";
 // Entries of the log
 export { lastEntryWithData } from "./consensus/startup-gate.ts";
 export { RequestBatch } from "./gen/store.ts";

@@ -108,7 +108,6 @@ export { removeMachine } from "./machine/remove-machine.ts";
 export { restoreMachine } from "./machine/restore-machine.ts";
 export { runMachine } from "./machine/run-machine.ts";
 export { upgradeMachines } from "./machine/upgrade-machines.ts";
-export { ALLOCATOR_SETTINGS } from "./run/allocator-settings.ts";
 export { stopCluster, waitForClusterReady } from "./run/cluster-process.ts";
 export { type CommandContext, commandContext } from "./run/command-context.ts";
 export { DiskWatch } from "./run/disk-watch.ts";

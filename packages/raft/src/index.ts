@@ -27,7 +27,7 @@ export type { PeerAddress, PeerCheck, Transport } from "./transport/transport.ts
 export { encodeProposals, proposalsOf } from "./core/proposal-batch.ts";
 export { encodeChange, type MemberChange, readChange } from "./core/configuration-change.ts";
 // Refusals and basic types
-export { ProposalRefusedError, ReadIndexRefusedError } from "./core/errors.ts";
+export { ProposalRefusedError } from "./core/errors.ts";
 export type {
   ConfState,
   Entry,

@@ -8,7 +8,6 @@ export {
   withoutHelp,
 } from "./answer.ts";
 export { amountText } from "./placement/amount-text.ts";
-export type { NodeFit } from "./placement/check-placement.ts";
 export { mergeSimilarAnswers } from "./similar-answers.ts";
 export type { UrlQuestion } from "./explain-url.ts";
 export { type Manager, managerOf, managerText } from "./owners/manager-of.ts";

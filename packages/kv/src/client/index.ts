@@ -13,7 +13,6 @@ export { EtcdError, type EtcdErrorCode, isEtcdError } from "./etcd-error.ts";
 export { createReloadingReader } from "../tls/reload-files.ts";
 export { FULL_ALONE_TEXT } from "../errors/space-shortage.ts";
 export { findShortage } from "./find-shortage.ts";
-export { hasReachedQuota } from "./has-reached-quota.ts";
 export { namespacedClient } from "./namespaced-client.ts";
 export type { Credentials } from "./user-channel.ts";
 export { leave, Queue, setValue, type JoinResult } from "./queue.ts";
@@ -37,7 +36,6 @@ export {
   AuthRoleListResponse,
   AuthRoleRevokePermissionRequest,
   AuthService,
-  AuthStatusRequest,
   AuthStatusResponse,
   AuthUserAddRequest,
   AuthUserChangePasswordRequest,
@@ -57,7 +55,6 @@ export {
   DeleteRangeRequest,
   DeleteRangeResponse,
   DowngradeAction,
-  DowngradeRequest,
   DowngradeResponse,
   type HashKVResponse,
   LeaseGrantRequest,
@@ -86,7 +83,6 @@ export {
   type ResponseOp,
   SortOrder,
   SortTarget,
-  type SnapshotResponse,
   type StatusResponse,
   TxnRequest,
   TxnResponse,

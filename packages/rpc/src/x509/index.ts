@@ -1,9 +1,7 @@
 export {
-  type CertificateContent,
   encodeName,
   type Issuer,
   keyIdentifier,
-  type KeyUsages,
   renewalIdOf,
   signatureSchemeOf,
   type Subject,
@@ -11,7 +9,7 @@ export {
   subjectName,
   writeCertificate,
 } from "./certificate.ts";
-export { matchesHost, type CertificateNames, namesOf } from "./certificate-names.ts";
+export { matchesHost, namesOf } from "./certificate-names.ts";
 export { writeRevocationList } from "./write-revocation-list.ts";
 export { readRevokedSerials } from "./read-revocation-list.ts";
 export {
