@@ -58,8 +58,8 @@ const leaves = fc
   .map((fields) => ({ given: fields, full: Tree.create(fields) }));
 
 describe("tableMessage()", () => {
-  it("writes the bytes that protobufjs writes, and reads them again", () => {
-    fc.assert(
+  it("writes the bytes that protobufjs writes, and reads them again", async () => {
+    await fc.assert(
       fc.property(leaves, leaves, fc.array(leaves), (root, first, others) => {
         const tree = { ...root.full, first: first.full, others: others.map(({ full }) => full) };
         const given = { ...root.given, first: first.given, others: others.map((o) => o.given) };
