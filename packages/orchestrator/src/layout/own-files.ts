@@ -24,7 +24,7 @@ import { removeFolder } from "./remove-folder.ts";
 export type FolderKind = "cluster" | "machine" | "node";
 
 const RECORDS = /^(?:cluster|container|membership)\.json$/;
-const OF_CLUSTER = String.raw`cluster\.json|lock(?:\.\d+|\.record|\.start)?|env|kubeconfig|pki|log|store-\d+(?:\.restored|\.before-restore(?:-\d+)?)?(?:\.restoring)?`;
+const OF_CLUSTER = String.raw`cluster\.json|lock(?:\.\d+|\.record|\.start|\.takeover)*|env|kubeconfig|pki|log|store-\d+(?:\.restored|\.before-restore(?:-\d+)?)?(?:\.restoring)?`;
 const OF_PROTECTION = String.raw`(?:protection|peers)\.json(?:\.part)?`;
 const OWN_NAMES: Readonly<Record<FolderKind, RegExp>> = {
   cluster: fileNamePattern(
@@ -34,7 +34,7 @@ const OWN_NAMES: Readonly<Record<FolderKind, RegExp>> = {
     String.raw`${OF_CLUSTER}|${OF_PROTECTION}|node|backups|metrics\.prom|servers\.json|snapshot\.db`,
   ),
   node: fileNamePattern(
-    String.raw`${OF_PROTECTION}|(?:membership|servers|stopped-containers|routes|devices|csi-volumes)\.json|lock(?:\.\d+)?|kubeconfig|serving\.(?:crt|key)|` +
+    String.raw`${OF_PROTECTION}|(?:membership|servers|stopped-containers|routes|devices|csi-volumes)\.json|lock(?:\.\d+|\.takeover)*|kubeconfig|serving\.(?:crt|key)|` +
       "cni|runtime|pods|logs|images|volumes|plugins|plugins_registry|device-plugins|pod-check",
   ),
 };
