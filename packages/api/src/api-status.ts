@@ -116,6 +116,9 @@ export function certificateRevoked(): ApiError {
   return new ApiError("Unauthorized", message, { causes: [{ reason: REVOKED, message }] });
 }
 
+/** The reason of the cause in an API server's error when its store does not answer. */
+export const STORE_UNAVAILABLE = "StoreUnavailable";
+
 export function isCertificateRevoked(error: unknown): boolean {
   if (!isApiError(error, "Unauthorized")) return false;
   return error.details?.causes?.some(({ reason }) => reason === REVOKED) ?? false;

@@ -19,6 +19,7 @@ export {
   invalidOptions,
   isApiError,
   isCertificateRevoked,
+  STORE_UNAVAILABLE,
   isNamespaceTerminating,
   methodNotAllowed,
   namespaceTerminating,

@@ -1,7 +1,6 @@
 /** Adds the doctor's findings to the error of a start. Contacts no other machine. */
-import { errorText } from "@sagong/base";
 import { findingsText } from "@sagong/insight/doctor";
-import { missingForImages } from "@sagong/orchestrator/parts";
+import { missingForImages, RelayedStartError } from "@sagong/orchestrator/parts";
 import { type DoctorContext, DoctorChecks } from "./examine.ts";
 import { readTarget, type DoctorTargetOptions } from "./target.ts";
 
@@ -22,7 +21,7 @@ export async function explainFailedStart(
   context: DoctorContext,
 ): Promise<string> {
   // The error from a background start already contains the findings.
-  if (errorText(start.error ?? "").includes(HEADING)) return "";
+  if (start.error instanceof RelayedStartError) return "";
   const target = readTarget(start);
   if (start.isInContainer || target.inContainer !== undefined) return "";
   const { kind } = target.runtime;

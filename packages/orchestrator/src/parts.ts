@@ -125,6 +125,7 @@ export { type ClusterFlags, ignoredFlagsWarning } from "./run/running-flags.ts";
 export {
   type BackgroundCluster,
   isRunning,
+  RelayedStartError,
   runInBackground,
   startDetached,
   waitForExistingCluster,

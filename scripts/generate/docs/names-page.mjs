@@ -35,6 +35,7 @@ pod-identity | signer of a pod certificate | you | the built-in signer for [mutu
 services | userAnnotations of a pod certificate | you | Services whose DNS names the certificate gets
 Healthy | condition of a pod | node | result of the health check
 BackedUp | condition of a claim | node | result of the last backup
+BackupScheduled | condition of a claim | node | time of the next backup, in lastProbeTime
 network-policy | label of a pod | import | selects pods for a Compose network's policy
 network | label of a pod | dev | a Compose service; with a checksum after a dot, one of its networks
 created-by run-by | label | dev | the project of an object; of a one-off pod

@@ -1,5 +1,5 @@
 /** Events about certificates, on the ingresses and gateways that ask for them. */
-import { ACME_REASONS, acmeMessagePrefix } from "@sagong/api/extensions";
+import { ACME_REASONS } from "@sagong/api/extensions";
 import type { Clock } from "@sagong/base";
 import { type ControllerContext, EventRecorder } from "@sagong/client/controller";
 import type { WantedCertificate } from "./wanted-certificates.ts";
@@ -23,10 +23,10 @@ export class CertificateEvents {
   }
 
   record({ objects, secretName }: WantedCertificate, reason: Reason, text: string): void {
-    const isTrouble = TROUBLE.has(reason);
-    const message = `${acmeMessagePrefix(secretName)}${text}`;
-    for (const about of objects)
-      this.#recorder.record({ about, type: isTrouble ? "Warning" : "Normal", reason, message });
+    const type = TROUBLE.has(reason) ? "Warning" : "Normal";
+    const message = secretName === "" ? text : `secret/${secretName}: ${text}`;
+    const details = { secret: secretName, text };
+    for (const about of objects) this.#recorder.record({ about, type, reason, message, details });
   }
 
   /** Records a lasting state, unless it was recorded recently. */

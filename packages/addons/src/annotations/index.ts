@@ -15,7 +15,7 @@ export {
 export {
   BACKUP_CONDITION,
   BACKUP_GRACE_MS,
-  backupCondition,
+  withBackupConditions,
   type BackupState,
   backupStateOf,
   isLoadingDump,

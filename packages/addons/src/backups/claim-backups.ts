@@ -29,8 +29,7 @@ import type { ObjectClient } from "@sagong/client";
 import { type EventRecorder, referenceTo, writeStatus } from "@sagong/client/controller";
 import { checkVolumeFiles, folderIdentity, ownVolumeFolder } from "@sagong/node/for-add-ons";
 import {
-  BACKUP_CONDITION,
-  backupCondition,
+  withBackupConditions,
   backupEntriesOf,
   BackupSettingError,
   type BackupSettings,
@@ -248,8 +247,8 @@ export class ClaimBackups {
     const { client, signal } = this.#dependencies;
     const object = await ifFound(client.get(CLAIMS, this.#key, { signal }));
     if (!this.#state || !object || object.metadata.uid !== this.#claimUid) return;
-    const others = object.status?.conditions?.filter(({ type }) => type !== BACKUP_CONDITION) ?? [];
-    const wanted = { ...object.status, conditions: [...others, backupCondition(this.#state)] };
+    const conditions = withBackupConditions(this.#state, object.status?.conditions);
+    const wanted = { ...object.status, conditions };
     await writeStatus(client, CLAIMS, { object, wanted });
   }
 }

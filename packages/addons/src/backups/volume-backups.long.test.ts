@@ -31,7 +31,7 @@ import {
   BACKUP_DUMP,
   BACKUP_PAUSE,
   BACKUP_RESTORE,
-  backupCondition,
+  withBackupConditions,
   backupStateOf,
   parseBackupSettings,
 } from "../annotations/index.ts";
@@ -152,7 +152,7 @@ describe.skipIf(!canRun)(title, { timeout: 90_000 }, () => {
 
   it("of one pod are from one moment beside a writer without hooks, which then continues", async () => {
     const { spec } = await cluster.client.get(CLAIMS, KEY);
-    const conditions = [backupCondition({ reason: "BackupFailed", detail: "a retry is due" })];
+    const conditions = withBackupConditions({ reason: "BackupFailed", detail: "a retry is due" });
     const names = ["busy", "other"];
     const folders: string[] = [];
     for (const name of names) {

@@ -20,6 +20,9 @@ export interface EventDetails {
   /** That program's pod as `NAMESPACE/NAME`, and its process if the cluster does not run it. */
   readonly pod?: string | undefined;
   readonly process?: string | undefined;
+  /** The Secret that the event is about, and the message without that Secret's name. */
+  readonly secret?: string | undefined;
+  readonly text?: string | undefined;
 }
 
 /** Empty for the events of other components, and for a damaged annotation. */

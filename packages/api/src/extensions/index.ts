@@ -7,7 +7,6 @@ export { RELEASE, RELEASED_BY, releasePartOf } from "./protected/release-parts.t
 export { RECREATE, RECREATED_KINDS } from "./recreate-annotation.ts";
 export {
   ACME_REASONS,
-  acmeMessagePrefix,
   acmeStatusOf,
   issuedAnnotations,
   type IssuedCertificate,

@@ -2,7 +2,7 @@
  * Storage in an etcd v3 store, either Sagong's or the original etcd. Only this file uses the
  * store's client.
  */
-import { ApiError, expiredError, type KubeObject } from "@sagong/api";
+import { ApiError, expiredError, type KubeObject, STORE_UNAVAILABLE } from "@sagong/api";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import { errorText, prefixEnd } from "@sagong/base";
 import {
@@ -373,7 +373,8 @@ function toApiError(error: unknown): ApiError {
  * applied a write, its retry could fail with a conflict.
  */
 function storeUnavailableError(error: RpcError): ApiError {
-  const details = wasNotSent(error) ? { retryAfterSeconds: 1 } : undefined;
+  const causes = [{ reason: STORE_UNAVAILABLE, message: error.message }];
+  const details = wasNotSent(error) ? { causes, retryAfterSeconds: 1 } : { causes };
   const message = `the store is not available: ${error.message}`;
   return new ApiError("ServiceUnavailable", message, details);
 }

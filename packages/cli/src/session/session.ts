@@ -2,7 +2,7 @@
  * Common code of all commands about objects: parses the command line, connects according to flags
  * and kubeconfig, runs the command, and prints its error.
  */
-import { ApiError } from "@sagong/api";
+import { ApiError, STORE_UNAVAILABLE } from "@sagong/api";
 import { quoteIfNeeded } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import {
@@ -35,7 +35,6 @@ import { createProgram, parseArguments } from "../command-line.ts";
 import { similarCommand } from "../similar-command.ts";
 import { addOptions, collectUnsplit, goDurationMs, kubectlArguments } from "./kubectl-flags.ts";
 
-const STORE_IS_SILENT = /^(?:etcdserver: request timed out|the store is not available)/;
 const STORE_ADVICE =
   "The store needs a majority of its members. To check them, run `sagong doctor` on one of their machines.";
 
@@ -98,11 +97,16 @@ async function runObjectCommand<F>(
 }
 
 function lineWithHint(error: unknown): string {
-  if (error instanceof ApiError && STORE_IS_SILENT.test(error.message))
+  if (error instanceof ApiError && isStoreSilent(error))
     return `${errorLine(error)}\n${STORE_ADVICE}`;
   const similar =
     error instanceof UnknownTypeError && similarCommand(error.word.toLowerCase(), error.known);
   return `${errorLine(error)}${similar ? ` (did you mean ${similar}?)` : ""}`;
+}
+
+function isStoreSilent({ message, details }: ApiError): boolean {
+  if (message.startsWith("etcdserver: request timed out")) return true;
+  return details?.causes?.some(({ reason }) => reason === STORE_UNAVAILABLE) ?? false;
 }
 
 /** The flags that a suggested command needs to reach the same objects. Each begins with a space. */

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
   BACKUP,
-  backupCondition,
+  withBackupConditions,
   type BackupState,
   deliveriesOf,
   NOTIFY_SECRET,
@@ -270,7 +270,11 @@ it("sends a failed backup, and later an overdue one", async () => {
     },
   });
   const report = (reason: BackupState["reason"]) => {
-    const conditions = [backupCondition({ reason, detail: "no bucket", dueAtMs: clock.wallMs() })];
+    const conditions = withBackupConditions({
+      reason,
+      detail: "no bucket",
+      dueAtMs: clock.wallMs(),
+    });
     return client.patch(PERSISTENT_VOLUME_CLAIMS, metadata, { status: { conditions } }, STATUS);
   };
   await report("BackupFailed");

@@ -37,6 +37,7 @@ import type { ClusterNamespace, NamespaceDependencies } from "./rootless/cluster
 import type { ClusterDependencies, BackgroundService, RunningCluster } from "./running-cluster.ts";
 import { StartCrashes } from "./start-crashes.ts";
 import { type StartStep, startOrder } from "./start-order.ts";
+import { passOnReport } from "./start-reports.ts";
 import { Supervisor } from "./supervisor.ts";
 import { OWN_MEMBER_TITLE, storeTitle } from "./store-title.ts";
 
@@ -61,7 +62,10 @@ export async function runProcesses(
   const supervisor = new Supervisor({
     clock,
     program,
-    report: say,
+    report: (message) => {
+      say(message);
+      passOnReport(layout.dataDir, message);
+    },
     onCrash: crashes.record,
     obstacle: dependencies.obstacle,
     entrance: (part) => namespace?.entrance(part) ?? namespaceCommandPrefix(layout, part),

@@ -5,17 +5,9 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import {
-  closeSync,
-  existsSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { closeSync, mkdirSync, openSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Clock, ignoreCodes, SAGONG_VERSION } from "@sagong/base";
+import { ignoreCodes, SAGONG_VERSION } from "@sagong/base";
 import { type Io, sourceCommand, stopCommandText, styleOf } from "@sagong/base/terminal";
 import { clusterProcess } from "../layout/data-dir-lock.ts";
 import { ClusterError } from "../layout/options.ts";
@@ -23,7 +15,10 @@ import { ALLOCATOR_SETTINGS } from "./allocator-settings.ts";
 import { waitForClusterReady } from "./cluster-process.ts";
 import type { CommandContext } from "./command-context.ts";
 import { type ClusterFlags, ignoredFlagsWarning } from "./running-flags.ts";
-import { CRASH_REPORTS } from "./supervisor.ts";
+import { relayReports } from "./start-reports.ts";
+
+/** The error of a start in the background, with all that its process has printed about it. */
+export class RelayedStartError extends ClusterError {}
 
 export interface DetachedStart {
   /** Arguments of `sagong start`. */
@@ -46,7 +41,6 @@ export interface ExistingCluster {
   readonly required: ClusterFlags;
 }
 
-const LOG_POLL_MS = 200;
 /** Above this size, the output of earlier runs is dropped. */
 const KEPT_BYTES_MAX = 1024 * 1024;
 
@@ -113,12 +107,12 @@ export async function runInBackground(
   const end = (): void => ended.abort();
   child.once("exit", end).once("error", end);
   const signal = AbortSignal.any([io.signal, ended.signal]);
-  const stopRelay = relayCrashes(log, { clock, say: progress.say });
+  const stopRelay = relayReports(dataDir, { clock, say: progress.say });
   try {
     const { pid } = await waitForClusterReady(dataDir, { clock, signal });
     return { pid, release: () => void child.stdin?.end("release\n") };
   } catch (error) {
-    if (ended.signal.aborted) throw new ClusterError(readStartError(log));
+    if (ended.signal.aborted) throw readStartError(log);
     child.kill("SIGTERM");
     await once(child, "exit");
     throw error;
@@ -141,26 +135,11 @@ function keepEarlierOutput(log: string, kept: string): void {
   });
 }
 
-/** Repeats the log's reports of crashes, until the returned function is called. */
-function relayCrashes(
-  log: string,
-  { clock, say }: { readonly clock: Clock; readonly say: (message: string) => void },
-): () => void {
-  let shown = 0;
-  const poll = (): void => {
-    const reports = (existsSync(log) && readFileSync(log, "utf8").match(CRASH_REPORTS)) || [];
-    for (const report of reports.slice(shown)) say(report.trimEnd());
-    shown = reports.length;
-    timer = clock.schedule(LOG_POLL_MS, poll);
-  };
-  let timer = clock.schedule(LOG_POLL_MS, poll);
-  return () => timer.cancel();
-}
-
 /** The error with which `sagong start` has ended. */
-function readStartError(log: string): string {
+function readStartError(log: string): ClusterError {
   const [, message] = /^sagong start: ([\s\S]*)$/m.exec(readFileSync(log, "utf8")) ?? [];
-  return message?.trimEnd() ?? `it ended before the cluster was ready; see ${log}`;
+  if (message !== undefined) return new RelayedStartError(message.trimEnd());
+  return new ClusterError(`it ended before the cluster was ready; see ${log}`);
 }
 
 function usageHint(dataDir: string, io: Io): string {

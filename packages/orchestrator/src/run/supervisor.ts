@@ -32,10 +32,6 @@ export interface SupervisorDependencies {
   readonly entrance?: ((part: string) => readonly string[]) | undefined;
 }
 
-/** Finds the supervisor's reports of crashes in its output. */
-export const CRASH_REPORTS: RegExp =
-  /^.* ended \(.*\); restarting it .*\n(?: {2}last output: .*\n)?/gm;
-
 /**
  * Maximum time for a component to stop before it is killed. This is long enough for a store member
  * to transfer leadership.

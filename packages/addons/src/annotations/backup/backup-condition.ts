@@ -1,7 +1,7 @@
 /**
- * The state of a claim's backups, as a condition of the claim. `lastProbeTime` is the time of the
- * last complete backup. The message ends with the time of the next one, so that readers see an
- * overdue backup even if the node is gone. Pure.
+ * The state of a claim's backups, as two conditions of the claim. Their `lastProbeTime` is the time
+ * of the last complete backup, and of the next one. Readers thus see an overdue backup even if the
+ * node is gone. Pure.
  */
 import type {
   PersistentVolumeClaim,
@@ -11,6 +11,7 @@ import type {
 import { timeText } from "@sagong/api/meta";
 
 export const BACKUP_CONDITION = "sagong.dev/BackedUp";
+const DUE_CONDITION = "sagong.dev/BackupScheduled";
 /** A backup is overdue if it is not complete this long after its scheduled time. */
 export const BACKUP_GRACE_MS = 7_200_000;
 /** The reason of a pod's condition `Ready`, until its restore hook has read the dump. */
@@ -32,17 +33,23 @@ export interface BackupState {
   readonly dueAtMs?: number | undefined;
 }
 
-const DUE = /; next backup at (\S+)$/;
-
-export function backupCondition(state: BackupState): PersistentVolumeClaimCondition {
-  const { reason, detail, savedAtMs, dueAtMs } = state;
-  return {
+/** Returns the conditions with those of the state, and without those of an earlier state. */
+export function withBackupConditions(
+  { reason, detail, savedAtMs, dueAtMs }: BackupState,
+  conditions: readonly PersistentVolumeClaimCondition[] = [],
+): readonly PersistentVolumeClaimCondition[] {
+  const all = conditions.filter(({ type }) => type !== BACKUP_CONDITION && type !== DUE_CONDITION);
+  all.push({
     type: BACKUP_CONDITION,
     status: STATUS_BY_REASON[reason],
     reason,
-    message: dueAtMs === undefined ? detail : `${detail}; next backup at ${timeText(dueAtMs)}`,
+    message: detail,
     ...(savedAtMs === undefined ? {} : { lastProbeTime: timeText(savedAtMs) }),
-  };
+  });
+  if (dueAtMs === undefined) return all;
+  const lastProbeTime = timeText(dueAtMs);
+  const message = `next backup at ${lastProbeTime}`;
+  return [...all, { type: DUE_CONDITION, status: "True", message, lastProbeTime }];
 }
 
 /** Undefined if no node has reported on the claim's backups. */
@@ -50,10 +57,10 @@ export function backupStateOf({ status }: PersistentVolumeClaim): BackupState | 
   const condition = status?.conditions?.find(({ type }) => type === BACKUP_CONDITION);
   const { reason = "", message = "", lastProbeTime } = condition ?? {};
   if (!isReason(reason)) return undefined;
-  const due = DUE.exec(message)?.[1];
+  const due = status?.conditions?.find(({ type }) => type === DUE_CONDITION)?.lastProbeTime;
   return {
     reason,
-    detail: message.replace(DUE, ""),
+    detail: message,
     savedAtMs: lastProbeTime ? Date.parse(lastProbeTime) : undefined,
     dueAtMs: due ? Date.parse(due) : undefined,
   };

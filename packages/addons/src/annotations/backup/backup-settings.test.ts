@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { parseBackupHook, savedClaimsOf } from "./backup-annotations.ts";
-import { backupCondition, backupStateOf } from "./backup-condition.ts";
+import { withBackupConditions, backupStateOf } from "./backup-condition.ts";
 import { parseBackupSettings } from "./backup-settings.ts";
 
 const FOLDER = { repository: "/mnt/backups/", RESTIC_PASSWORD: "hunter2" };
@@ -75,13 +75,15 @@ it("savedClaimsOf() gives the hooks to the first mounted claim", () => {
   expect(savedClaimsOf({ metadata: {}, spec })).toEqual([]);
 });
 
-it("backupStateOf() reads what backupCondition() writes", () => {
+it("backupStateOf() reads what withBackupConditions() writes", () => {
   const state = {
     reason: "BackupFailed",
     detail: "a; b",
     savedAtMs: 1_000,
     dueAtMs: 9_000,
   } as const;
-  const status = { conditions: [backupCondition(state)] };
+  const status = { conditions: withBackupConditions(state) };
   expect(backupStateOf({ metadata: {}, status })).toEqual(state);
+  const later = withBackupConditions({ reason: "Scheduled", detail: "" }, status.conditions);
+  expect(later).toMatchObject([{ reason: "Scheduled" }]);
 });

@@ -5,6 +5,7 @@
 import { hashText } from "@sagong/base";
 import type { Event, Secret } from "../../gen/core-v1.ts";
 import { timeText } from "../../meta/time-text.ts";
+import { eventDetailsOf } from "../event-details.ts";
 import { ACME_DISABLED } from "./acme-config-maps.ts";
 import type { AcmeRequest } from "./acme-requests.ts";
 
@@ -66,11 +67,6 @@ export function readIssuedCertificate({ metadata, data }: Secret): IssuedCertifi
   };
 }
 
-/** Begins each event's message, so that readers can find the events of one certificate. */
-export function acmeMessagePrefix(secretName: string): string {
-  return secretName === "" ? "" : `secret/${secretName}: `;
-}
-
 /** `events` are those of the ingress or gateway, oldest first. */
 export function acmeStatusOf(
   { secretName, hosts }: AcmeRequest,
@@ -87,10 +83,9 @@ export function acmeStatusOf(
     readonly isEnabled: boolean | undefined;
   },
 ): AcmeStatus {
-  const prefix = acmeMessagePrefix(secretName);
-  const latest = events.findLast(({ message }) => message?.startsWith(prefix));
-  const isOn = isEnabled ?? latest?.reason !== ACME_REASONS.disabled;
-  const warnings = isOn ? findWarnings(events, prefix) : [ACME_DISABLED];
+  const own = events.filter((event) => eventDetailsOf(event).secret === secretName);
+  const isOn = isEnabled ?? own.at(-1)?.reason !== ACME_REASONS.disabled;
+  const warnings = isOn ? findWarnings(own) : [ACME_DISABLED];
   const issued = secret && readIssuedCertificate(secret);
   if (secret && !issued) {
     const text = `comes from secret/${secretName}, which Sagong did not write and does not renew`;
@@ -108,12 +103,11 @@ export function acmeStatusOf(
 }
 
 /** The latest refusal, and the latest failure if no certificate was issued after it. */
-function findWarnings(events: readonly Event[], prefix: string): readonly string[] {
-  const own = events.filter(({ message }) => message?.startsWith(prefix));
+function findWarnings(own: readonly Event[]): readonly string[] {
   const { failed, issued, refused } = ACME_REASONS;
   const outcome = own.findLast(({ reason }) => reason === failed || reason === issued);
   return [
     own.findLast(({ reason }) => reason === refused),
     outcome?.reason === failed ? outcome : undefined,
-  ].flatMap((event) => event?.message?.slice(prefix.length) ?? []);
+  ].flatMap((event) => eventDetailsOf(event).text ?? []);
 }

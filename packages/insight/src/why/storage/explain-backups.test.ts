@@ -1,4 +1,4 @@
-import { backupCondition, type BackupState } from "@sagong/addons/annotations";
+import { withBackupConditions, type BackupState } from "@sagong/addons/annotations";
 import { expect, it } from "vitest";
 import type { Answer } from "../answer.ts";
 import { Facts } from "../facts.ts";
@@ -23,7 +23,7 @@ function explainAt(hour: number, state: BackupState, secret = "keys"): Answer {
   return explainClaim(new Facts(replies, { nowMs: hour * HOUR_MS }), {
     metadata: { namespace: "shop", name: "data", uid: "1", resourceVersion: "1" },
     spec: { volumeName: "pvc-1" },
-    status: { phase: "Bound", conditions: [backupCondition(state)] },
+    status: { phase: "Bound", conditions: withBackupConditions(state) },
   });
 }
 
