@@ -4,9 +4,9 @@ import { registerHooks } from "node:module";
 
 const REFUSED = /^@sagong\/(?:addons|apps|compose)(?:\/|$)/;
 /** The entries from which the program registers add-ons. */
-const REGISTERED = /^@sagong\/addons(?:\/(?:apiserver|controllers|dns|node))?$/;
+const REGISTERED = /^@sagong\/addons(?:\/(?:apiserver|controllers|dns|ingress|node))?$/;
 const NO_ADD_ONS = `data:text/javascript,
-  export let API_SERVER_ADD_ONS, DNS_ADD_ONS, NODE_ADD_ONS;
+  export let API_SERVER_ADD_ONS, DNS_ADD_ONS, INGRESS_ADD_ONS, NODE_ADD_ONS;
   export function controllerAddOns() {}`;
 
 registerHooks({

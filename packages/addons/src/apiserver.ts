@@ -9,6 +9,7 @@ import {
   SERVICE_REVISION,
   ULIMITS,
 } from "./annotations/index.ts";
+import { ROLES } from "./roles.ts";
 import { START_ORDER } from "./start-order/admission.ts";
 
 export const API_SERVER_ADD_ONS: ApiServerAddOns = {
@@ -24,4 +25,5 @@ export const API_SERVER_ADD_ONS: ApiServerAddOns = {
   // A field in the templates of Compose services would restart all deployed ones.
   declinesToken: ({ metadata }) => metadata.annotations?.[SERVICE_REVISION] !== undefined,
   agentActions: ["/backups", ...IMAGE_ACTIONS.map(imageActionPath)],
+  roles: ROLES,
 };

@@ -23,6 +23,9 @@ export {
   JOINING_CONTROL_PLANES,
   JOINING_NODES,
 } from "./authorization/defaults/bootstrap-token-roles.ts";
+export type { AddedRoles } from "./authorization/defaults/default-policy.ts";
+export { EVENTS, resourceRule } from "./authorization/defaults/rules.ts";
+export { serviceAccountSubject, userSubject } from "./authorization/defaults/subjects.ts";
 export { RbacPolicy } from "./authorization/rbac/rbac-policy.ts";
 export { findUncoveredRules } from "./authorization/rbac/rule-coverage.ts";
 export {

@@ -100,7 +100,7 @@ export async function openServer(
   const pki = await openPki(dir, { clock });
   const access = new AccessControl(undefined, API_SERVER_ADD_ONS.secretAnnotation);
   const cluster = await openMemoryCluster({ clock, authorizer: access.authorizer });
-  access.start(cluster.registry, clock);
+  access.start(cluster.registry, clock, { addOns: API_SERVER_ADD_ONS });
   const pairs = {
     admin: await pki.clientCertificate("admin", {
       commonName: "kubernetes-admin",

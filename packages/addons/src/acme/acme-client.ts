@@ -6,10 +6,10 @@ import { createPublicKey, type KeyObject } from "node:crypto";
 import { once } from "node:events";
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { request } from "node:https";
-import type { AcmeSettings } from "@sagong/api/extensions";
 import { type Clock, errorText, isRecord, limitJsonDepth } from "@sagong/base";
 import { OutgoingAgent, readStream } from "@sagong/base/real";
 import { calculateJwkThumbprint, exportJWK, FlattenedSign } from "jose";
+import type { AcmeSettings } from "../annotations/index.ts";
 
 export interface AcmeResponse {
   readonly status: number;

@@ -6,9 +6,9 @@
 import { createPrivateKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { CONFIG_MAPS, ifFound, type KubeObject, type Resource, SECRETS } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
-import { ACME_CHALLENGES, findAcmeHost, formatAcmeHost } from "@sagong/api/extensions";
 import type { ConfigMap, Secret } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
+import { ACME_CHALLENGES, findAcmeHost, formatAcmeHost } from "../annotations/index.ts";
 import type { PastOrder } from "./order-limits.ts";
 import type { Attempt } from "./plan.ts";
 

@@ -1,7 +1,7 @@
 /** Events about certificates, on the ingresses and gateways that ask for them. */
-import { ACME_REASONS } from "@sagong/api/extensions";
 import type { Clock } from "@sagong/base";
 import { type ControllerContext, EventRecorder } from "@sagong/client/controller";
+import { ACME_REASONS } from "../annotations/index.ts";
 import type { WantedCertificate } from "./wanted-certificates.ts";
 
 type Reason = (typeof ACME_REASONS)[keyof typeof ACME_REASONS];

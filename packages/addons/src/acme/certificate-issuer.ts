@@ -3,10 +3,10 @@
  * and writes the secret. No call waits for the authority's checks, so a slow order delays no other.
  */
 import { ifFound, isApiError, SECRETS } from "@sagong/api";
-import { ACME_REASONS, type AcmeSettings, issuedAnnotations } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import type { ControllerContext } from "@sagong/client/controller";
+import { ACME_REASONS, type AcmeSettings, issuedAnnotations } from "../annotations/index.ts";
 import { AcmeClient, AcmeError } from "./acme-client.ts";
 import { advanceOrder, createOrder, type DownloadedCertificate } from "./acme-order.ts";
 import { type AcmeStore, createOrUpdate, toBase64 } from "./acme-store.ts";

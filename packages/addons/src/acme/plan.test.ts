@@ -1,6 +1,6 @@
-import { issuedAnnotations } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
+import { issuedAnnotations } from "../annotations/index.ts";
 import { markIssued, type PastOrder, pruneHistory } from "./order-limits.ts";
 import { type Attempt, type CertificateFacts, planCertificate } from "./plan.ts";
 import type { WantedCertificate } from "./wanted-certificates.ts";

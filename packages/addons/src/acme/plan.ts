@@ -1,7 +1,7 @@
 /** Decides the next step for one certificate. Pure. */
-import { type IssuedCertificate, readIssuedCertificate } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { backoffMs, type BackoffPolicy, hashText } from "@sagong/base";
+import { type IssuedCertificate, readIssuedCertificate } from "../annotations/index.ts";
 import { findReachedLimit, newPastOrder, type PastOrder } from "./order-limits.ts";
 import type { WantedCertificate } from "./wanted-certificates.ts";
 

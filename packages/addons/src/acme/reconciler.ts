@@ -21,6 +21,9 @@ import {
   type KubeObject,
   SECRETS,
 } from "@sagong/api";
+import { CONTROLLER_NAME, isOurIngress } from "@sagong/api/kinds";
+import { errorText, type Labels } from "@sagong/base";
+import type { Controller, ControllerContext, WorkQueue } from "@sagong/client/controller";
 import {
   ACME_DISABLED,
   ACME_REASONS,
@@ -28,10 +31,8 @@ import {
   asksForAcme,
   parseAcmeSettings,
   readIssuedCertificate,
-} from "@sagong/api/extensions";
-import { CONTROLLER_NAME, isOurIngress } from "@sagong/api/kinds";
-import { errorText, type Labels } from "@sagong/base";
-import type { Controller, ControllerContext, WorkQueue } from "@sagong/client/controller";
+} from "../annotations/index.ts";
+import type { AddOnAccount } from "../roles.ts";
 import { AcmeStore, type OrderBook } from "./acme-store.ts";
 import { CertificateEvents, REPEAT_MS } from "./certificate-events.ts";
 import { CertificateIssuer, type IssuerTask } from "./certificate-issuer.ts";
@@ -60,7 +61,7 @@ export class AcmeController implements Controller {
   #certificates: WantedCertificates["certificates"] = new Map();
 
   constructor(shared: ControllerContext, { hasGateways }: AcmeOptions) {
-    const context = shared.as("acme-controller");
+    const context = shared.as<AddOnAccount>("acme-controller");
     this.#context = context;
     const { namespace, name } = ACME_SETTINGS;
     this.#informers = {

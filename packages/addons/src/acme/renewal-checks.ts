@@ -4,11 +4,11 @@
  */
 import { X509Certificate } from "node:crypto";
 import { SECRETS } from "@sagong/api";
-import { ACME_REASONS, issuedAnnotations, type IssuedCertificate } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import type { ControllerContext } from "@sagong/client/controller";
 import { renewalIdOf } from "@sagong/rpc/x509";
+import { ACME_REASONS, issuedAnnotations, type IssuedCertificate } from "../annotations/index.ts";
 import { type AcmeClient, AcmeError, retryAfterMs } from "./acme-client.ts";
 import type { CertificateEvents } from "./certificate-events.ts";
 import { chooseInRenewalWindow } from "./renewal-window.ts";

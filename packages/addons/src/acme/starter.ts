@@ -1,8 +1,8 @@
 /** Loads and starts the ACME controller when the first ingress or gateway asks for a certificate. */
 import { GATEWAYS, INGRESSES, type KubeObject } from "@sagong/api";
-import { asksForAcme } from "@sagong/api/extensions";
 import { errorText, TaskGroup } from "@sagong/base";
 import type { Controller, ControllerContext } from "@sagong/client/controller";
+import { asksForAcme } from "../annotations/index.ts";
 
 export interface AcmeOptions {
   /** Whether the API server serves the Gateway API. */

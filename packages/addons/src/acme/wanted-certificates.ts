@@ -6,17 +6,17 @@
  * add another team's host to an old ingress.
  */
 import { GATEWAYS, INGRESSES, type KubeObject, type Resource } from "@sagong/api";
-import {
-  ACME_RETRY,
-  type AcmeRequest,
-  acmeRequestsOfGateway,
-  acmeRequestsOfIngress,
-} from "@sagong/api/extensions";
 import type { ObjectReference } from "@sagong/api/gen/core-v1";
 import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { compareText } from "@sagong/base";
 import { referenceTo } from "@sagong/client/controller";
+import {
+  ACME_RETRY,
+  type AcmeRequest,
+  acmeRequestsOfGateway,
+  acmeRequestsOfIngress,
+} from "../annotations/index.ts";
 
 export interface HostUsers {
   readonly ingresses: readonly Ingress[];

@@ -1,5 +1,32 @@
 /** The annotations, labels and conditions of the add-ons, with their formats. Pure. */
 export {
+  ACME_REASONS,
+  acmeStatusOf,
+  issuedAnnotations,
+  type IssuedCertificate,
+  readIssuedCertificate,
+} from "./acme/acme-certificate.ts";
+export {
+  ACME_CHALLENGES,
+  ACME_DISABLED,
+  ACME_ENABLE_COMMAND,
+  ACME_SETTINGS,
+  type AcmeHost,
+  type AcmeSettings,
+  findAcmeHost,
+  formatAcmeHost,
+  parseAcmeSettings,
+} from "./acme/acme-config-maps.ts";
+export {
+  ACME_RETRY,
+  type AcmeRequest,
+  acmeRequestsOfGateway,
+  acmeRequestsOfIngress,
+  asksForAcme,
+  TLS_ACME,
+} from "./acme/acme-requests.ts";
+export { issuedHostsOf } from "./acme/issued-hosts.ts";
+export {
   BACKUP,
   BACKUP_DUMP,
   BACKUP_PAUSE,

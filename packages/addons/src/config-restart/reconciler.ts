@@ -23,6 +23,7 @@ import {
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
 import { CONFIGURATION_DIGEST, RESTART_ON_CHANGE } from "../annotations/index.ts";
+import type { AddOnAccount } from "../roles.ts";
 import { digestsOf } from "./digests.ts";
 import { restartPatch } from "./plan.ts";
 
@@ -38,7 +39,7 @@ export class ConfigRestartController extends QueueController {
   readonly #followed = new Set<string>();
 
   constructor(shared: ControllerContext) {
-    const context = shared.as("config-restart-controller");
+    const context = shared.as<AddOnAccount>("config-restart-controller");
     super(context, "config_restart");
     this.#workloads = [DEPLOYMENTS, STATEFUL_SETS, DAEMON_SETS].map((one) => {
       const resource = one as Resource<Workload>; // Each is one of the three kinds.

@@ -30,6 +30,7 @@ import {
   parseWaitFor,
   WAIT_FOR,
 } from "../annotations/index.ts";
+import type { AddOnAccount } from "../roles.ts";
 import { hasJobFailed, isFulfilled } from "./plan.ts";
 
 export class StartOrderController extends QueueController {
@@ -43,7 +44,7 @@ export class StartOrderController extends QueueController {
   readonly #waiting = new Map<string, Set<string>>();
 
   constructor(shared: ControllerContext) {
-    const context = shared.as("start-order-controller");
+    const context = shared.as<AddOnAccount>("start-order-controller");
     super(context, "start_order");
     this.#pods = context.informer(PODS);
     this.#deployments = context.informer(DEPLOYMENTS);

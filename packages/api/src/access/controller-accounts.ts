@@ -1,15 +1,13 @@
 /**
  * The controllers' service accounts in kube-system. The names match those that
  * kube-controller-manager uses with --use-service-account-credentials. Some, such as
- * `acme-controller`, exist only in Sagong. Pure.
+ * `pod-identity-signer`, exist only in Sagong. Pure.
  */
 export const CONTROLLER_ACCOUNTS = [
-  "acme-controller",
   "attachdetach-controller",
   "bootstrap-signer",
   "certificate-controller",
   "clusterrole-aggregation-controller",
-  "config-restart-controller",
   "cronjob-controller",
   "daemon-set-controller",
   "deployment-controller",
@@ -37,7 +35,6 @@ export const CONTROLLER_ACCOUNTS = [
   "service-account-controller",
   "service-cidrs-controller",
   "service-controller",
-  "start-order-controller",
   "statefulset-controller",
   "storage-driver-controller",
   "storage-version-migrator-controller",

@@ -5,32 +5,6 @@ export { RESTORED_AT } from "./restored-at.ts";
 export { withPipefail } from "./shell/with-pipefail.ts";
 export { RELEASE, RELEASED_BY, releasePartOf } from "./protected/release-parts.ts";
 export { RECREATE, RECREATED_KINDS } from "./recreate-annotation.ts";
-export {
-  ACME_REASONS,
-  acmeStatusOf,
-  issuedAnnotations,
-  type IssuedCertificate,
-  readIssuedCertificate,
-} from "./acme/acme-certificate.ts";
-export {
-  ACME_CHALLENGES,
-  ACME_DISABLED,
-  ACME_ENABLE_COMMAND,
-  ACME_SETTINGS,
-  type AcmeHost,
-  type AcmeSettings,
-  findAcmeHost,
-  formatAcmeHost,
-  parseAcmeSettings,
-} from "./acme/acme-config-maps.ts";
-export {
-  ACME_RETRY,
-  type AcmeRequest,
-  acmeRequestsOfGateway,
-  acmeRequestsOfIngress,
-  asksForAcme,
-  TLS_ACME,
-} from "./acme/acme-requests.ts";
 export { STAYS_ON_FULL_DISK, staysOnFullDisk } from "./full-disk-annotation.ts";
 export {
   HEARTBEAT_TIMEOUT,

@@ -3,6 +3,7 @@
  * server's own checks enforce it. Without add-ons, the server knows Kubernetes alone.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
+import type { AddedRoles } from "../authorization/defaults/default-policy.ts";
 import type { AdmissionPlugin } from "./admission.ts";
 
 export interface ApiServerAddOns {
@@ -18,6 +19,8 @@ export interface ApiServerAddOns {
   readonly declinesToken?: (pod: Pod) => boolean;
   /** The exact paths of node agents to which `nodes/proxy` passes a POST. */
   readonly agentActions?: readonly string[];
+  /** Further default roles. */
+  readonly roles?: AddedRoles;
 }
 
 export interface AnnotatedPrivileges {

@@ -31,6 +31,7 @@ import { isReview } from "@sagong/api/kinds";
 import type { Clock } from "@sagong/base";
 import { addDefaults } from "../authorization/defaults/add-defaults.ts";
 import { CLUSTER_ROLES as KUBERNETES_ROLES } from "../authorization/defaults/cluster-roles.ts";
+import type { PolicyOptions } from "../authorization/defaults/default-policy.ts";
 import { NodeAuthorizer } from "../authorization/node/node-access.ts";
 import { NodeGraph } from "../authorization/node/node-graph.ts";
 import { RbacPolicy } from "../authorization/rbac/rbac-policy.ts";
@@ -110,7 +111,7 @@ export class AccessControl {
   }
 
   /** Starts to follow the registry's objects. Until then, everyone except admins waits. */
-  start(registry: Registry, clock: Clock, hasOwnRoles = true): void {
+  start(registry: Registry, clock: Clock, options?: PolicyOptions): void {
     const [policy, graph] = [this.#policy, this.#graph];
     const follow = <T extends KubeObject>(
       resource: Resource<T>,
@@ -151,7 +152,7 @@ export class AccessControl {
       this.#knowsUses = true;
     };
     void Promise.all(this.#reflectors.map(({ ready }) => ready)).then(() => {
-      addDefaults(policy, hasOwnRoles); // See A1.
+      addDefaults(policy, options); // See A1.
       this.#isReady = true;
       this.#resolveReady();
     });

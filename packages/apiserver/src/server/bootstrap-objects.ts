@@ -24,6 +24,7 @@ import { defaultClassOf, SYSTEM_PRIORITY_CLASSES } from "@sagong/api/kinds";
 import { LOCAL_PROVISIONER } from "@sagong/api/types";
 import { type Clock, errorText, type Logger, sleep, untilNextPeriod } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
+import type { ApiServerAddOns } from "../admission/add-ons.ts";
 import { dayText } from "../authentication/service-account-secret-token.ts";
 import type { OpenedFairness } from "../fairness/open-fairness.ts";
 import { ServiceRangeRepair } from "../registry/repair-service-ranges.ts";
@@ -46,6 +47,7 @@ export interface BootstrapDependencies {
   readonly server: ServerAddress;
   readonly ranges: ServiceRanges;
   readonly plain?: PlainSettings | undefined;
+  readonly addOns?: ApiServerAddOns | undefined;
   /** Creates flow schemas and priority levels. Undefined if they have no effect. */
   readonly keepFairness?: OpenedFairness["keep"] | undefined;
   /** Published for aggregated API servers. Undefined: nothing is published. */
@@ -235,7 +237,7 @@ export class BootstrapObjects {
    */
   async #ensureDefaultRoles(): Promise<void> {
     if (this.hasFinished("roles")) return;
-    await ensureDefaultRoles(this.#dependencies.client, this.#dependencies.plain?.hasOwnRoles);
+    await ensureDefaultRoles(this.#dependencies.client, this.#dependencies);
     this.#finished.add("roles");
   }
 

@@ -15,15 +15,18 @@ import {
 } from "@sagong/api";
 import type { ClusterRole } from "@sagong/api/gen/rbac-v1";
 import type { ObjectClient } from "@sagong/client";
-import { defaultPolicy } from "../authorization/defaults/default-policy.ts";
+import { defaultPolicy, type PolicyOptions } from "../authorization/defaults/default-policy.ts";
 import {
   reconcileBinding,
   reconcileClusterRole,
 } from "../authorization/defaults/reconcile-role.ts";
 
 /** Rejects if an object cannot be stored. The caller then retries all objects. */
-export async function ensureDefaultRoles(client: ObjectClient, hasOwnRoles = true): Promise<void> {
-  const { clusterRoles, clusterRoleBindings, roles, roleBindings } = defaultPolicy(hasOwnRoles);
+export async function ensureDefaultRoles(
+  client: ObjectClient,
+  options?: PolicyOptions,
+): Promise<void> {
+  const { clusterRoles, clusterRoleBindings, roles, roleBindings } = defaultPolicy(options);
   await Promise.all([
     reconcileClusterRoles(client, clusterRoles),
     reconcileDefaults(

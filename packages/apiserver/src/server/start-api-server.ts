@@ -146,6 +146,7 @@ async function openApiServer(
     readVersions: () => readBootstrapVersions(registry),
     server: { address: network.advertised, port },
     plain: options.plain,
+    addOns: options.addOns,
     keepFairness: fair?.keep,
     authentication: {
       get clientCa() {

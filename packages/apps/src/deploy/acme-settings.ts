@@ -1,6 +1,6 @@
 /** Turns ACME on, and writes the flags `--acme-server`, `--acme-email` and `--acme-ca` to the cluster. */
+import { ACME_SETTINGS, parseAcmeSettings } from "@sagong/addons/annotations";
 import { CONFIG_MAPS, isApiError } from "@sagong/api";
-import { ACME_SETTINGS, parseAcmeSettings } from "@sagong/api/extensions";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
 import type { ApiCalls } from "@sagong/client/objects";
 import { ClusterError } from "@sagong/orchestrator/parts";

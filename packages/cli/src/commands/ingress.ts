@@ -2,6 +2,7 @@
  * `sagong ingress`: an ingress controller that forwards external HTTP requests to services. Works
  * with any Kubernetes API server.
  */
+import { INGRESS_ADD_ONS } from "@sagong/addons/ingress";
 import { ipFamilyOf } from "@sagong/api/meta";
 import type { LogLevel } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
@@ -62,7 +63,7 @@ export async function ingressCommand(args: readonly string[], io: Io): Promise<n
       start: (surroundings) => {
         const options = { ...rest, hosts: listen, publicHosts: rest.publicListen };
         return withApiClient(kubeconfig, surroundings, (dependencies) =>
-          startIngress(options, dependencies),
+          startIngress({ ...options, addOns: INGRESS_ADD_ONS }, dependencies),
         );
       },
     },

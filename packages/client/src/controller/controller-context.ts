@@ -24,7 +24,7 @@ interface SharedControllerState {
   /** Client for the watches of the informers. */
   readonly reader: ObjectClient;
   readonly informers: Map<string, Informer<KubeObject>>;
-  readonly accounts: Map<ControllerAccount, ControllerContext>;
+  readonly accounts: Map<string, ControllerContext>;
 }
 
 interface ContextDependencies extends ComponentDependencies {
@@ -64,9 +64,9 @@ export class ControllerContext {
 
   /**
    * Returns the context for a controller with its own service account. The controller's own
-   * requests use that account. The informers stay shared.
+   * requests use that account. The informers stay shared. `Added`: the accounts of an add-on.
    */
-  as(account: ControllerAccount): ControllerContext {
+  as<Added extends string = never>(account: ControllerAccount | NoInfer<Added>): ControllerContext {
     const { clientFor } = this.#parts;
     if (!clientFor) return this;
     const { accounts } = this.#shared;

@@ -1,5 +1,5 @@
 /** Creates the Ingresses for the routes of a workload. Pure. */
-import { TLS_ACME } from "@sagong/api/extensions";
+import { TLS_ACME } from "@sagong/addons/annotations";
 import type { HTTPIngressPath, Ingress, IngressTLS } from "@sagong/api/gen/networking-v1";
 import type { Route, Workload } from "../workload.ts";
 import { SITE_SERVICE_PORT, sitePortOf } from "./site-port.ts";

@@ -1,12 +1,14 @@
 /** Finds the failed releases, crashes, failed jobs, missing backups and expiring certificates of one namespace. Pure. */
 import {
+  acmeRequestsOfGateway,
+  acmeRequestsOfIngress,
   BACKUP_GRACE_MS,
   backupStateOf,
   NOTIFY_TEST,
   releaseSummaryOf,
 } from "@sagong/addons/annotations";
 import { CRON_JOBS, GATEWAYS, INGRESSES, PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
-import { acmeRequestsOfGateway, acmeRequestsOfIngress, RELEASE } from "@sagong/api/extensions";
+import { RELEASE } from "@sagong/api/extensions";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { healthyAnswer, nameOf, problemAnswer } from "../why/answer.ts";
 import type { Facts } from "../why/facts.ts";

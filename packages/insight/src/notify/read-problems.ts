@@ -1,6 +1,7 @@
 /** Reads the objects that show a project's problems. A failed read rejects, so that no problem seems to have ended. */
+import { ACME_SETTINGS } from "@sagong/addons/annotations";
 import { CONFIG_MAPS, ifFound, LEASES, NODES } from "@sagong/api";
-import { ACME_SETTINGS, REAL_NODES } from "@sagong/api/extensions";
+import { REAL_NODES } from "@sagong/api/extensions";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { type ApiCalls, objectEvents, startDeadline } from "@sagong/client/objects";
 import { inspectCertificate } from "../inquiry/inspect-certificate.ts";

@@ -65,6 +65,7 @@ export async function discoverGatewayApi(
 export class GatewayInformers {
   readonly #context: ControllerContext;
   readonly #addresses: () => readonly string[];
+  readonly #httpsHostsOf: (gateway: Gateway) => readonly string[];
   readonly #classes;
   readonly #gateways;
   readonly #routes;
@@ -84,7 +85,9 @@ export class GatewayInformers {
     {
       addresses,
       grantVersion,
+      httpsHostsOf,
     }: {
+      readonly httpsHostsOf: (gateway: Gateway) => readonly string[];
       readonly grantVersion: string;
       /** The addresses to report in gateway statuses. */
       readonly addresses: () => readonly string[];
@@ -92,6 +95,7 @@ export class GatewayInformers {
   ) {
     this.#context = context;
     this.#addresses = addresses;
+    this.#httpsHostsOf = httpsHostsOf;
     this.#classes = context.informer(GATEWAY_CLASSES);
     this.#gateways = context.informer(GATEWAYS);
     this.#routes = context.informer(HTTP_ROUTES);
@@ -142,6 +146,7 @@ export class GatewayInformers {
       namespaceOf: (name) => this.#namespaces.get(name),
       serviceOf: (key) => this.#services.get(key),
       secretOf: (key) => this.#secrets.get(key),
+      httpsHostsOf: this.#httpsHostsOf,
       findCertificateError,
       compile: this.#compile ?? (() => undefined),
     });

@@ -1,4 +1,6 @@
 /** Ingresses and gateways. */
+export type { IngressAddOns } from "./add-ons.ts";
+export type { Reservation, ReservedPaths } from "./http/request-handler.ts";
 export { HeadReader } from "./http1/head-reader.ts";
 export { ChunkedDecoder } from "./http1/message/chunked-decoder.ts";
 export { FieldScanner } from "./http1/message/field-lines.ts";

@@ -1,6 +1,8 @@
 /** The parts of an ingress: client connections, and informers for routes, endpoints and certificates. */
 import { SECRETS } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
+import type { Gateway } from "@sagong/api/gen/gateway-v1";
+import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { browserPortOf } from "@sagong/base";
 import {
   type ComponentDependencies,
@@ -8,8 +10,8 @@ import {
   PublishedService,
 } from "@sagong/client/controller";
 import type { KeyPair } from "@sagong/client/pki";
+import type { IngressAddOns } from "./add-ons.ts";
 import { discoverGatewayApi, GatewayInformers, TLS_SECRETS } from "./gateway-informers.ts";
-import { AcmeChallenges } from "./http/acme-challenges.ts";
 import { Certificates } from "./http/certificates.ts";
 import { ConnectionPool } from "./http/connection-pool.ts";
 import { Http2Client } from "./http/http2-client.ts";
@@ -24,6 +26,7 @@ export interface OpenIngressOptions extends Pick<
   "hosts" | "publicHosts" | "ports" | "onListening"
 > {
   readonly nodeName?: string | undefined;
+  readonly addOns: IngressAddOns | undefined;
   /** The certificate for hosts that have no certificate of their own. */
   readonly defaultPair: () => KeyPair;
 }
@@ -43,14 +46,17 @@ export interface OpenIngress {
 }
 
 export function openIngress(
-  { hosts, publicHosts, ports, nodeName, defaultPair, onListening }: OpenIngressOptions,
+  { hosts, publicHosts, ports, nodeName, defaultPair, onListening, addOns }: OpenIngressOptions,
   dependencies: ComponentDependencies,
 ): OpenIngress {
   const { clock, logger } = dependencies;
   const context = new ControllerContext(dependencies);
   const secrets = context.informer(SECRETS, TLS_SECRETS);
   const certificates = new Certificates((key) => secrets.get(key), { logger });
+  const httpsHostsOf = (object: Ingress | Gateway): readonly string[] =>
+    addOns?.httpsHostsOf(object, (key) => secrets.get(key)) ?? [];
   const routes = new RouteInformers(context, {
+    httpsHostsOf,
     onCertificates: (uses) => certificates.setCertificateUses(uses),
   });
   const service = new PublishedService(context, {
@@ -75,7 +81,7 @@ export function openIngress(
       { ...open, http: browserPortOf(open["http"] ?? 0) },
       nodePortsOf(service.service),
     ],
-    challenges: new AcmeChallenges(dependencies),
+    reserved: addOns?.openReservedPaths(dependencies),
     askHttp1: http1.ask,
     askHttp2: http2.ask,
   });
@@ -108,7 +114,7 @@ export function openIngress(
       const api = await discoverGatewayApi(context, signal);
       if (api) {
         const addresses = (): readonly string[] => publicAddresses(service);
-        gateways = new GatewayInformers(context, { ...api, addresses });
+        gateways = new GatewayInformers(context, { ...api, addresses, httpsHostsOf });
       }
       await context.waitForSync(signal);
       await gateways?.prepare();

@@ -34,6 +34,11 @@ import {
 /** Debounce time for changes. */
 const SETTLE_MS = 20;
 
+interface RouteInformersOptions {
+  readonly httpsHostsOf: (ingress: Ingress) => readonly string[];
+  readonly onCertificates: (uses: readonly CertificateBinding[]) => void;
+}
+
 export class RouteInformers {
   readonly annotations: IngressAnnotations;
   readonly #clock: Clock;
@@ -51,15 +56,12 @@ export class RouteInformers {
    * for each request.
    */
   #endpointsOfRoutes = new WeakMap<ServicePortKey, ServiceEndpoints>();
-  readonly #onCertificates: (uses: readonly CertificateBinding[]) => void;
+  readonly #options: RouteInformersOptions;
   #gateways: GatewayInformers | undefined;
   #table: RouteTable | undefined;
   #isStale = false;
 
-  constructor(
-    context: ControllerContext,
-    { onCertificates }: { readonly onCertificates: (uses: readonly CertificateBinding[]) => void },
-  ) {
+  constructor(context: ControllerContext, options: RouteInformersOptions) {
     this.annotations = new IngressAnnotations(context);
     this.#clock = context.clock;
     this.#ingresses = context.informer(INGRESSES);
@@ -69,7 +71,7 @@ export class RouteInformers {
     this.#namespaces = context.informer(NAMESPACES);
     this.#slices = context.informer(ENDPOINT_SLICES, ROUTED_SLICES);
     this.#slicesByLabel = this.#slices.index(BY_LABEL);
-    this.#onCertificates = onCertificates;
+    this.#options = options;
   }
 
   /** Loads what the annotations need. Must be called after the informers have synced. */
@@ -148,12 +150,14 @@ export class RouteInformers {
     this.annotations.follow(ours);
     if (this.annotations.isLoading) return; // The old routes serve until the next call.
     const routes = routesOfIngresses(
-      ours.map((ingress) => this.annotations.read(ingress)),
-      (key) => this.#secrets.get(key),
+      ours.map((ingress) => ({
+        ...this.annotations.read(ingress),
+        httpsHosts: this.#options.httpsHostsOf(ingress),
+      })),
     );
     const plan = this.#gateways?.plan();
     this.#table = new RouteTable([...routes, ...(plan?.routes ?? [])]);
-    this.#onCertificates([...ours.flatMap(certificatesOf), ...(plan?.certificates ?? [])]);
+    this.#options.onCertificates([...ours.flatMap(certificatesOf), ...(plan?.certificates ?? [])]);
   }
 }
 

@@ -6,6 +6,7 @@ import { networkInterfaces } from "node:os";
 import { errorText, sleep } from "@sagong/base";
 import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller";
 import { closeDetour, openDetour } from "../nftables/port-detour.ts";
+import type { IngressAddOns } from "./add-ons.ts";
 import { createDefaultPair } from "./http/certificates.ts";
 import { IngressStatus } from "./ingress-status.ts";
 import { type OpenIngress, openIngress } from "./open-ingress.ts";
@@ -39,6 +40,7 @@ export interface IngressOptions {
    * Name of this node. Only needed if other nodes serve the same ingresses; see `PublishedService`.
    */
   readonly nodeName?: string | undefined;
+  readonly addOns?: IngressAddOns | undefined;
 }
 
 export interface RunningIngress extends RunningComponent {
@@ -56,6 +58,7 @@ export async function startIngress(
     graceMs = INGRESS_DEFAULTS.graceMs,
     publicHosts,
     nodeName,
+    addOns,
   }: IngressOptions,
   dependencies: ComponentDependencies,
 ): Promise<RunningIngress> {
@@ -68,6 +71,7 @@ export async function startIngress(
       publicHosts,
       ports: { http: httpPort, https: httpsPort },
       nodeName,
+      addOns,
       defaultPair,
       onListening: (open) => {
         ports = open;

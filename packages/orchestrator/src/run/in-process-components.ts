@@ -309,7 +309,14 @@ export async function runIngress({
   const logger = around.logger.with({ part: "ingress" });
   parts.push(
     await startIngress(
-      { hosts: [...new Set([HOST, address])], httpPort, httpsPort, publicHosts, nodeName },
+      {
+        hosts: [...new Set([HOST, address])],
+        httpPort,
+        httpsPort,
+        publicHosts,
+        nodeName,
+        addOns: around.addOns.ingress,
+      },
       { ...around, logger, client },
     ),
   );

@@ -4,6 +4,7 @@ import type { Clock } from "@sagong/base";
 import type { ClusterPki } from "@sagong/client/pki";
 import type { ControllerAddOns } from "@sagong/controllers";
 import type { DnsAddOns } from "@sagong/network/dns";
+import type { IngressAddOns } from "@sagong/network/ingress";
 import type { NodeAddOns } from "@sagong/node/for-add-ons";
 import type { ProgressReporter } from "./progress.ts";
 import type { Supervisor } from "./supervisor.ts";
@@ -39,6 +40,7 @@ export interface ClusterAddOns {
   readonly apiServer?: ApiServerAddOns;
   readonly loadDns?: () => Promise<DnsAddOns>;
   readonly controllers?: (cluster: { readonly hasIngress: boolean }) => ControllerAddOns;
+  readonly ingress?: IngressAddOns;
   readonly node?: NodeAddOns;
 }
 

@@ -71,16 +71,6 @@ export const COMPONENT_ROLES: Readonly<Record<string, ComponentRole>> = {
     to: [userSubject("system:kube-controller-manager")],
     rules: [resourceRule("create", "nodes/csi")],
   },
-  // Notifications need the free space of each node's disk.
-  "sagong:notifications": {
-    to: [userSubject("system:kube-controller-manager")],
-    rules: [resourceRule("get", "nodes/proxy")],
-  },
-  // The controller writes the secrets of certificates in all namespaces.
-  "sagong:acme": {
-    to: [serviceAccountSubject("acme-controller")],
-    rules: [resourceRule("create get update", "secrets"), EVENTS],
-  },
   "sagong:pod-identity": {
     to: [serviceAccountSubject("pod-identity-signer")],
     rules: [
@@ -117,11 +107,20 @@ export const COMPONENT_ROLES: Readonly<Record<string, ComponentRole>> = {
   },
 };
 
-export const COMPONENT_NAMESPACE_ROLES: readonly NamespaceRole[] = [
+export const componentNamespaceRoles = (
+  addedAccounts: readonly string[],
+): readonly NamespaceRole[] => [
   {
     namespace: "kube-system",
     name: "sagong:controller-accounts",
-    rules: [resourceRule("impersonate", "serviceaccounts", "core", CONTROLLER_ACCOUNTS.join(" "))],
+    rules: [
+      resourceRule(
+        "impersonate",
+        "serviceaccounts",
+        "core",
+        [...CONTROLLER_ACCOUNTS, ...addedAccounts].join(" "),
+      ),
+    ],
     to: [userSubject("system:kube-controller-manager")],
   },
   {
@@ -133,21 +132,5 @@ export const COMPONENT_NAMESPACE_ROLES: readonly NamespaceRole[] = [
       resourceRule("create delete patch update", "endpointslices", "discovery.k8s.io"),
     ],
     to: [DNS, INGRESS],
-  },
-  {
-    namespace: "kube-system",
-    name: "sagong:acme",
-    rules: [
-      resourceRule("create", "configmaps"),
-      resourceRule("get", "configmaps", "core", "acme acme-challenges"),
-      resourceRule("update", "configmaps", "core", "acme-challenges"),
-    ],
-    to: [serviceAccountSubject("acme-controller")],
-  },
-  {
-    namespace: "kube-system",
-    name: "sagong:acme-challenges",
-    rules: [resourceRule("get", "configmaps", "core", "acme-challenges")],
-    to: [INGRESS],
   },
 ];

@@ -260,10 +260,6 @@ export const CONTROLLER_ROLES: Readonly<Record<string, readonly PolicyRule[]>> =
     resourceRule("list watch", "nodes"),
     EVENTS,
   ],
-  "config-restart-controller": [
-    resourceRule("patch", "daemonsets deployments statefulsets", "apps"),
-  ],
-  "start-order-controller": [resourceRule("patch", "pods")],
   "statefulset-controller": [
     resourceRule("list watch", "pods"),
     resourceRule(READ, "statefulsets", "apps"),

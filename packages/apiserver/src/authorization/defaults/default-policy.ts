@@ -15,9 +15,9 @@ import {
 } from "./bootstrap-token-roles.ts";
 import { CLUSTER_BINDINGS } from "./cluster-bindings.ts";
 import { CLUSTER_ROLES } from "./cluster-roles.ts";
-import { COMPONENT_NAMESPACE_ROLES, COMPONENT_ROLES } from "./component-roles.ts";
+import { COMPONENT_ROLES, componentNamespaceRoles, type ComponentRole } from "./component-roles.ts";
 import { controllerRules } from "./controller-rules.ts";
-import { NAMESPACE_ROLES } from "./namespace-roles.ts";
+import { NAMESPACE_ROLES, type NamespaceRole } from "./namespace-roles.ts";
 import { AUTO_UPDATE } from "./reconcile-role.ts";
 import { serviceAccountSubject } from "./subjects.ts";
 
@@ -26,6 +26,21 @@ export interface DefaultPolicy {
   readonly clusterRoleBindings: readonly ClusterRoleBinding[];
   readonly roles: readonly Role[];
   readonly roleBindings: readonly RoleBinding[];
+}
+
+/** The roles of an add-on's controllers. Each role gets a binding of the same name. */
+export interface AddedRoles {
+  /** Service accounts in kube-system as which the controller manager may act. */
+  readonly accounts: readonly string[];
+  readonly cluster: Readonly<Record<string, ComponentRole>>;
+  readonly namespaced: readonly NamespaceRole[];
+}
+
+/** The server's options that choose its default roles. */
+export interface PolicyOptions {
+  /** Without `hasOwnRoles`, the policy has only the roles and bindings of kube-apiserver. */
+  readonly plain?: { readonly hasOwnRoles: boolean } | undefined;
+  readonly addOns?: { readonly roles?: AddedRoles } | undefined;
 }
 
 const apiGroup = "rbac.authorization.k8s.io";
@@ -43,13 +58,13 @@ const AGGREGATED = [
 ] as const;
 
 /** Names of the roles and bindings that kube-apiserver does not create. */
-const OWN_NAME = /^(?:sagong|kubeadm):|^system:controller:(?:config-restart|start-order)-/;
+const OWN_NAME = /^(?:sagong|kubeadm):/;
 
-/** Without `hasOwnRoles`, the policy has only the roles and bindings of kube-apiserver. */
-export function defaultPolicy(hasOwnRoles = true): DefaultPolicy {
+export function defaultPolicy({ plain, addOns }: PolicyOptions = {}): DefaultPolicy {
+  if (plain?.hasOwnRoles !== false) return wholePolicy(addOns?.roles);
   const { clusterRoles, clusterRoleBindings, roles, roleBindings } = wholePolicy();
   const isWanted = ({ metadata: { name = "" } }: Pick<Role, "metadata">): boolean =>
-    hasOwnRoles || !OWN_NAME.test(name);
+    !OWN_NAME.test(name);
   return {
     clusterRoles: clusterRoles.filter(isWanted),
     clusterRoleBindings: clusterRoleBindings.filter(isWanted),
@@ -58,10 +73,15 @@ export function defaultPolicy(hasOwnRoles = true): DefaultPolicy {
   };
 }
 
-function wholePolicy(): DefaultPolicy {
+function wholePolicy(added?: AddedRoles): DefaultPolicy {
   const controllers = controllerRules();
-  const components = Object.entries(COMPONENT_ROLES);
-  const namespaced = [...NAMESPACE_ROLES, ...COMPONENT_NAMESPACE_ROLES, ...BOOTSTRAP_TOKEN_ROLES];
+  const components = Object.entries({ ...COMPONENT_ROLES, ...added?.cluster });
+  const namespaced = [
+    ...NAMESPACE_ROLES,
+    ...componentNamespaceRoles(added?.accounts ?? []),
+    ...(added?.namespaced ?? []),
+    ...BOOTSTRAP_TOKEN_ROLES,
+  ];
   const general = Object.entries(CLUSTER_ROLES).map(([name, rules]) => clusterRole(name, rules));
   return {
     clusterRoles: [

@@ -84,7 +84,7 @@ export async function openRegistry(
     authorizer: access.authorizer,
   });
   opened.add(() => registry.close());
-  access.start(registry, clock, options.plain?.hasOwnRoles);
+  access.start(registry, clock, options);
   opened.add(() => access.close());
   return { registry, webhooks, access };
 }

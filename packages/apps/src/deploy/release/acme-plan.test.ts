@@ -1,5 +1,5 @@
+import { ACME_SETTINGS, TLS_ACME } from "@sagong/addons/annotations";
 import { ApiError, CONFIG_MAPS, ifFound, type KubeObject, NAMESPACES } from "@sagong/api";
-import { ACME_SETTINGS, TLS_ACME } from "@sagong/api/extensions";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { openReleaseCluster, type ReleaseCluster } from "../../testing/release-cluster.ts";
 import type { AcmeChoice } from "../acme-settings.ts";

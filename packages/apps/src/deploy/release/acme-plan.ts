@@ -1,6 +1,6 @@
 /** Decides what a release changes in the cluster's ACME settings, and what its plan says about that. */
+import { ACME_ENABLE_COMMAND, ACME_SETTINGS } from "@sagong/addons/annotations";
 import { CONFIG_MAPS, ifFound, isApiError, type KubeObject } from "@sagong/api";
-import { ACME_ENABLE_COMMAND, ACME_SETTINGS } from "@sagong/api/extensions";
 import type { Session } from "@sagong/client/session";
 import { type AcmeChoice, applyAcmeSettings, settingsObject } from "../acme-settings.ts";
 import { acmeRequestsOf } from "./report-addresses.ts";

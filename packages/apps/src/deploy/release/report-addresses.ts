@@ -1,12 +1,12 @@
 /** Prints the public addresses of a release, each with the state of its certificate. */
-import { ifFound, type KubeObject, SECRETS } from "@sagong/api";
-import { equalTrees } from "@sagong/api/codec";
 import {
   type AcmeRequest,
   acmeRequestsOfGateway,
   acmeRequestsOfIngress,
   acmeStatusOf,
-} from "@sagong/api/extensions";
+} from "@sagong/addons/annotations";
+import { ifFound, type KubeObject, SECRETS } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { Gateway } from "@sagong/api/gen/gateway-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { delay, escapeLine } from "@sagong/base";

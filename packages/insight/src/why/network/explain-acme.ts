@@ -1,12 +1,12 @@
 /** Explains the certificates that an ingress or gateway orders by ACME. Pure. */
-import { CONFIG_MAPS, SECRETS, type Stored } from "@sagong/api";
 import {
   ACME_DISABLED,
   ACME_RETRY,
   ACME_SETTINGS,
   type AcmeRequest,
   acmeStatusOf,
-} from "@sagong/api/extensions";
+} from "@sagong/addons/annotations";
+import { CONFIG_MAPS, SECRETS, type Stored } from "@sagong/api";
 import { type Answer, formatList, healthyAnswer, problemAnswer, withNamespace } from "../answer.ts";
 import type { Facts } from "../facts.ts";
 

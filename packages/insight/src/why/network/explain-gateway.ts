@@ -2,8 +2,8 @@
  * Explains gateways and their attached routes with the conditions that their controllers have
  * written. Pure.
  */
+import { acmeRequestsOfGateway } from "@sagong/addons/annotations";
 import { GATEWAY_CLASSES, GATEWAYS, HTTP_ROUTES, SECRETS, type Stored } from "@sagong/api";
-import { acmeRequestsOfGateway } from "@sagong/api/extensions";
 import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Condition } from "@sagong/api/gen/meta-v1";
 import { CONTROLLER_NAME } from "@sagong/api/kinds";

@@ -1,4 +1,5 @@
 /** Tests the explanations of ingresses, gateways and routes that do not work. */
+import { ACME_SETTINGS, issuedAnnotations } from "@sagong/addons/annotations";
 import {
   apiVersionOf,
   CONFIG_MAPS,
@@ -13,7 +14,6 @@ import {
   SECRETS,
   SERVICES,
 } from "@sagong/api";
-import { ACME_SETTINGS, issuedAnnotations } from "@sagong/api/extensions";
 import { podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
 import { explainFirstObject } from "../testing/why-of.ts";

@@ -2,8 +2,8 @@
  * Explains why an ingress does not work: checks its class, its certificates, and the service behind
  * each path. Pure.
  */
+import { acmeRequestsOfIngress } from "@sagong/addons/annotations";
 import { INGRESS_CLASSES, INGRESSES, SECRETS, type Stored } from "@sagong/api";
-import { acmeRequestsOfIngress } from "@sagong/api/extensions";
 import type { Ingress, IngressBackend } from "@sagong/api/gen/networking-v1";
 import {
   type AnnotationFault,

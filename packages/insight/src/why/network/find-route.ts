@@ -1,4 +1,5 @@
 /** Finds the rule that gets a request, with the routing table of Sagong's own proxy. Pure. */
+import { issuedHostsOf } from "@sagong/addons/annotations";
 import {
   GATEWAY_CLASSES,
   GATEWAYS,
@@ -141,14 +142,14 @@ function ingressRules(facts: Facts, ingresses: readonly Stored<Ingress>[]): read
     const compile =
       usesRegex || rewriteTarget !== undefined ? facts.requestPathCompiler() : undefined;
     const findSecret = (name: string) => facts.find(SECRETS, { namespace, name });
-    return { ingress, compile, settings: findForeignSettings(ingress, { findSecret, compile }) };
+    const settings = findForeignSettings(ingress, { findSecret, compile });
+    const httpsHosts = issuedHostsOf(ingress, (key) => facts.get(SECRETS, parseKey(key)));
+    return { ingress, compile, settings, httpsHosts };
   });
-  return routesOfIngresses(annotated, (key) => facts.get(SECRETS, parseKey(key))).flatMap(
-    (route) => {
-      const ingress = findOrigin(ingresses, route);
-      return ingress ? { route, ingress } : [];
-    },
-  );
+  return routesOfIngresses(annotated).flatMap((route) => {
+    const ingress = findOrigin(ingresses, route);
+    return ingress ? { route, ingress } : [];
+  });
 }
 
 function gatewayRules(

@@ -9,7 +9,6 @@ import type { RouteTable } from "../routes/route-table.ts";
 import { applyPathChange, type PortPair, redirectTarget } from "../routes/change-path.ts";
 import type { UpstreamResponse, UpstreamRequest } from "./endpoint-response.ts";
 import { ServiceClient, type ServiceClientParts } from "./service-client.ts";
-import { type AcmeChallenges, CHALLENGE_PATH } from "./acme-challenges.ts";
 import { Cancellation } from "./cancellation.ts";
 import { BasicAuth, challengeOf } from "./basic-auth.ts";
 import { limitBody } from "./limit-body.ts";
@@ -29,8 +28,22 @@ export interface RequestHandlerParts extends ServiceClientParts {
   readonly table: () => RouteTable | undefined;
   /** The ports that clients connect to, in addition to 80 and 443. */
   readonly doors: () => readonly PortPair[];
-  readonly challenges: Pick<AcmeChallenges, "find">;
+  readonly reserved: ReservedPaths | undefined;
   readonly random: Random;
+}
+
+/** Paths that prove the ownership of a host. An add-on sees their GET requests before any route. */
+export interface ReservedPaths {
+  readonly prefix: string;
+  /** `rest` is the path after the prefix. Undefined if the host has no owner. */
+  find(host: string, rest: string): Promise<Reservation | undefined>;
+}
+
+export interface Reservation {
+  /** The host's owner. */
+  readonly namespace: string;
+  /** The add-on's own response. */
+  readonly body: string | undefined;
 }
 
 interface Forwarding {
@@ -75,24 +88,27 @@ export class RequestHandler {
   handle(exchange: Exchange): void {
     const head = RequestHead.read(exchange);
     if ("text" in head) return respondWithText(exchange, head);
-    if (!head.path.startsWith(CHALLENGE_PATH) || head.method !== "GET")
+    const { reserved, logger } = this.#parts;
+    if (!reserved || !head.path.startsWith(reserved.prefix) || head.method !== "GET")
       return this.#route(exchange, head);
-    this.#answerChallenge(exchange, head).catch((error: unknown) => {
-      this.#parts.logger.error("cannot answer a challenge", { error: errorText(error) });
+    this.#answerChallenge(exchange, head, reserved).catch((error: unknown) => {
+      logger.error("cannot answer a challenge", { error: errorText(error) });
       respondWithText(exchange, { status: 500, text: "the ingress cannot answer the challenge" });
     });
   }
 
   /**
-   * Answers the challenges of Sagong's orders, whatever protects the host's routes. Only the
-   * namespace that owns the host may answer other challenges.
+   * Gives the add-on's response, whatever protects the host's routes. Without one, only the namespace
+   * that owns the host may answer.
    */
-  async #answerChallenge(exchange: Exchange, head: RequestHead): Promise<void> {
-    const host = await this.#parts.challenges.find(head.host);
-    const token = head.path.slice(CHALLENGE_PATH.length);
-    const answer = host?.answers.find((one) => one.startsWith(`${token}.`));
-    if (answer !== undefined) return respondWithBody(exchange, 200, answer);
-    if (host && this.#parts.table()?.find(head)?.origin.namespace !== host.namespace)
+  async #answerChallenge(
+    exchange: Exchange,
+    head: RequestHead,
+    paths: ReservedPaths,
+  ): Promise<void> {
+    const found = await paths.find(head.host, head.path.slice(paths.prefix.length));
+    if (found?.body !== undefined) return respondWithBody(exchange, 200, found.body);
+    if (found && this.#parts.table()?.find(head)?.origin.namespace !== found.namespace)
       return respondWithText(exchange, { status: 404, text: NO_CHALLENGE });
     this.#route(exchange, head);
   }

@@ -3,18 +3,14 @@ import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { type ForeignSettings, ingressPathsOf, isSamePath, pairCanary } from "@sagong/api/kinds";
 import { backendOf, type IngressRouteOptions, ingressRoutes, pathRoute } from "./ingress-routes.ts";
 import { closeRoute } from "./protect-route.ts";
-import type { SecretFinder } from "./redirect-acme-hosts.ts";
 import type { Route } from "./route.ts";
 
-export interface AnnotatedIngress extends Omit<IngressRouteOptions, "canaryOf" | "secretOf"> {
+export interface AnnotatedIngress extends Omit<IngressRouteOptions, "canaryOf"> {
   readonly ingress: Ingress;
   readonly settings: ForeignSettings;
 }
 
-export function routesOfIngresses(
-  all: readonly AnnotatedIngress[],
-  secretOf: SecretFinder,
-): readonly Route[] {
+export function routesOfIngresses(all: readonly AnnotatedIngress[]): readonly Route[] {
   const ingresses = all.map(({ ingress }) => ingress);
   const pairs = all.flatMap(({ ingress, settings: { nginx, protectedBy } }) => {
     const { canary: choice } = nginx;
@@ -27,13 +23,13 @@ export function routesOfIngresses(
     }));
   });
   const mains = all.filter(({ settings }) => !settings.nginx.canary);
-  const routes = mains.flatMap(({ ingress, settings, compile }) => {
+  const routes = mains.flatMap(({ ingress, ...options }) => {
     const own = pairs.filter(({ main, fault }) => main === ingress && !fault);
     const canaryOf: IngressRouteOptions["canaryOf"] = (path) => {
       const pair = own.find((one) => isSamePath(one.path, path));
       return pair && { ...pair.choice, backend: backendOf(pair.ingress, pair.path) };
     };
-    return ingressRoutes(ingress, { settings, compile, canaryOf, secretOf });
+    return ingressRoutes(ingress, { ...options, canaryOf });
   });
   // No broader route may get the paths of a protected canary that has no main ingress.
   const closed = pairs

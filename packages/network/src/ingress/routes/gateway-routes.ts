@@ -4,7 +4,6 @@
  * listener rejects all requests if such a part may restrict access.
  */
 import { GATEWAYS, HTTP_ROUTES, keyOf, keyText, type KubeObject } from "@sagong/api";
-import { acmeRequestsOfGateway } from "@sagong/api/extensions";
 import type { Namespace, Secret, Service } from "@sagong/api/gen/core-v1";
 import type {
   BackendObjectReference,
@@ -37,7 +36,7 @@ import {
   isReferenceGranted,
   allowsRoutesFrom,
 } from "./listeners.ts";
-import { fallbackRedirects, redirectedHostsOf, redirectRoute } from "./redirect-acme-hosts.ts";
+import { fallbackRedirects, redirectRoute } from "./redirect-to-https.ts";
 import type { PatternCompiler } from "./regular-expression.ts";
 import type { Action, Backend, Entry, Mirror, Route, ServicePortKey } from "./route.ts";
 import { backendProtocolOf } from "./service-endpoints.ts";
@@ -56,6 +55,8 @@ export interface GatewayObjects {
   /** Returns the reason why a secret has no usable certificate and key. */
   readonly findCertificateError: (secret: Secret) => string | undefined;
   readonly compile: PatternCompiler;
+  /** The hosts whose HTTP requests are redirected. Default: none. */
+  readonly httpsHostsOf?: (gateway: Gateway) => readonly string[];
 }
 
 /** A kind that only Gateway API's own definitions add. */
@@ -126,11 +127,7 @@ export function planGateways(objects: GatewayObjects): GatewayPlan {
       .filter(({ spec }) => ours.has(spec.gatewayClassName))
       .map((gateway) => {
         const listeners = gateway.spec.listeners.map((one) => openListener(one, gateway, objects));
-        const redirected = redirectedHostsOf(
-          gateway,
-          acmeRequestsOfGateway(gateway),
-          objects.secretOf,
-        );
+        const redirected = new Set(objects.httpsHostsOf?.(gateway));
         return [keyText(keyOf(gateway)), { gateway, listeners, redirected }] as const;
       }),
   );

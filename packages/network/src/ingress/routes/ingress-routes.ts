@@ -1,6 +1,5 @@
 /** Converts an ingress to routes. */
 import { keyOf } from "@sagong/api";
-import { acmeRequestsOfIngress } from "@sagong/api/extensions";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import {
   findForeignSettings,
@@ -15,12 +14,7 @@ import {
 import { nginxCorsPolicy } from "./cors-policy.ts";
 import { expressionMatch } from "./expression-match.ts";
 import { applyAccessRestrictions } from "./protect-route.ts";
-import {
-  fallbackRedirects,
-  redirectedHostsOf,
-  redirectRoute,
-  type SecretFinder,
-} from "./redirect-acme-hosts.ts";
+import { fallbackRedirects, redirectRoute } from "./redirect-to-https.ts";
 import type { Action, Backend, Canary, Entry, HeaderChange, Route } from "./route.ts";
 
 export interface IngressRouteOptions {
@@ -28,8 +22,8 @@ export interface IngressRouteOptions {
   readonly settings?: ForeignSettings;
   readonly compile?: PathExpressionCompiler | undefined;
   readonly canaryOf?: (path: IngressPath) => Canary | undefined;
-  /** Finds TLS secrets. Default: there are none. */
-  readonly secretOf?: SecretFinder;
+  /** The hosts whose HTTP requests are redirected. Default: none. */
+  readonly httpsHosts?: readonly string[];
 }
 
 const ENTRIES: readonly Entry[] = ["http", "https"];
@@ -42,7 +36,7 @@ export function ingressRoutes(
     settings = findForeignSettings(ingress),
     compile,
     canaryOf,
-    secretOf = () => undefined,
+    httpsHosts,
   }: IngressRouteOptions = {},
 ): readonly Route[] {
   const { nginx } = settings;
@@ -60,7 +54,7 @@ export function ingressRoutes(
       cors: nginx.cors && nginxCorsPolicy(nginx.cors),
     };
   });
-  const redirected = redirectedHostsOf(ingress, acmeRequestsOfIngress(ingress), secretOf);
+  const redirected = new Set(httpsHosts);
   return [...routes, ...appRootRoutes(ingress, nginx)]
     .flatMap((route) => applyAccessRestrictions(route, settings))
     .flatMap((route) => redirectRoute(route, redirected))

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { eventDetailsAnnotations } from "../event-details.ts";
+import { eventDetailsAnnotations } from "@sagong/api/extensions";
 import { ACME_REASONS, acmeStatusOf } from "./acme-certificate.ts";
 
 it("acmeStatusOf() finds a certificate's events by their details, whatever their message says", () => {

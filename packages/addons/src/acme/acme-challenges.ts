@@ -4,12 +4,11 @@
  * as soon as it is stored, which an informer could not promise. Concurrent requests share a read.
  */
 import { CONFIG_MAPS, isApiError } from "@sagong/api";
-import { ACME_CHALLENGES, type AcmeHost, findAcmeHost } from "@sagong/api/extensions";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
 import { delay, errorText } from "@sagong/base";
 import type { ComponentDependencies } from "@sagong/client/controller";
-
-export const CHALLENGE_PATH = "/.well-known/acme-challenge/";
+import type { Reservation, ReservedPaths } from "@sagong/network/ingress";
+import { ACME_CHALLENGES, findAcmeHost } from "../annotations/index.ts";
 
 /** Pause before each read. It limits the load that anonymous clients put on the API server. */
 const GATHER_MS = 100;
@@ -18,7 +17,8 @@ const READ_MS = 4_000;
 /** Further requests are answered from the last read. */
 const WAITING_MAX = 1_024;
 
-export class AcmeChallenges {
+export class AcmeChallenges implements ReservedPaths {
+  readonly prefix: string = "/.well-known/acme-challenge/";
   readonly #dependencies: Pick<ComponentDependencies, "client" | "clock" | "logger">;
   #data: ConfigMap["data"];
   #latestRead: Promise<void> = Promise.resolve();
@@ -31,12 +31,14 @@ export class AcmeChallenges {
   }
 
   /** Undefined if no certificate is ordered for the host. Uses the last read if a new one fails. */
-  async find(host: string): Promise<AcmeHost | undefined> {
+  async find(host: string, token: string): Promise<Reservation | undefined> {
     if (this.#waiting < WAITING_MAX) {
       if (this.#waiting++ === 0) this.#latestRead = this.#readAfter(this.#latestRead);
       await this.#latestRead;
     }
-    return findAcmeHost(this.#data, host);
+    const found = findAcmeHost(this.#data, host);
+    const body = found?.answers.find((one) => one.startsWith(`${token}.`));
+    return found && { namespace: found.namespace, body };
   }
 
   async #readAfter(previous: Promise<void>): Promise<void> {

@@ -1,5 +1,5 @@
 /** The ConfigMaps in kube-system that hold the ACME settings and the open challenges. Pure. */
-import type { ConfigMap } from "../../gen/core-v1.ts";
+import type { ConfigMap } from "@sagong/api/gen/core-v1";
 
 /**
  * Written by administrators. No authority is contacted unless it exists. Its optional keys are

@@ -3,9 +3,9 @@
  * requested certificate. Pure.
  */
 import { hashText } from "@sagong/base";
-import type { Event, Secret } from "../../gen/core-v1.ts";
-import { timeText } from "../../meta/time-text.ts";
-import { eventDetailsOf } from "../event-details.ts";
+import type { Event, Secret } from "@sagong/api/gen/core-v1";
+import { timeText } from "@sagong/api/meta";
+import { eventDetailsOf } from "@sagong/api/extensions";
 import { ACME_DISABLED } from "./acme-config-maps.ts";
 import type { AcmeRequest } from "./acme-requests.ts";
 

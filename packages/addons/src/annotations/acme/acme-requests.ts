@@ -1,7 +1,7 @@
 /** The certificates that ingresses and gateways ask for with `kubernetes.io/tls-acme`. Pure. */
-import type { Gateway } from "../../gen/gateway-v1.ts";
-import type { Ingress } from "../../gen/networking-v1.ts";
-import type { KubeObject } from "../../resource.ts";
+import type { Gateway } from "@sagong/api/gen/gateway-v1";
+import type { Ingress } from "@sagong/api/gen/networking-v1";
+import type { KubeObject } from "@sagong/api";
 
 export const TLS_ACME = "kubernetes.io/tls-acme";
 /** A new value of this annotation ends the wait after a failed order. */
