@@ -180,7 +180,31 @@ const UNCLEAR_START =
  */
 const UNCLEAR_DOC_START = /\/\*\*\s+(?:\* )?((?:where|how|when|why)\b.*)/gi;
 
+/** Words of the app platform. `deploy` alone is also kubectl's short name of Deployments. */
+const APP_PLATFORM = [
+  /\bCompose\b|docker-compose|compose\.ya?ml/,
+  /\bsagong (?:deploy|dev)\b|`(?:deploy|dev)`/,
+  /\b(?:volume|claim)(?:'?s)?[ -]?backup|\bbackups? of (?:an? |the )?(?:volume|claim)|\brestic\b/i,
+  /\bsagong backup (?:list|now|rehearse|restore-volumes|start-empty)\b/,
+  /\bAcme|\bACME_|acme-c|\b[sS]ent[ -]?[iI]mage/,
+];
+
 describe("tidy", () => {
+  it("the store and the orchestrator do not name the app platform", () => {
+    const packages = Object.keys(PACKAGE_IMPORTS);
+    const core = packages.slice(0, packages.indexOf("addons"));
+    const faults = [...sources, ...core.map((name) => `packages/${name}/README.md`)]
+      .filter((path) => core.includes(path.split("/")[1] ?? "") && !(path in LIBRARY_IMPORTS))
+      .flatMap((path) => {
+        // A phrase may continue on the next line of a comment.
+        const text = read(path).replaceAll(/\n *(?:\*|\/\/)? */g, " ");
+        return APP_PLATFORM.flatMap((words) => words.exec(text) ?? []).map(
+          (word) => `${path}: ${word}`,
+        );
+      });
+    expect(faults, "move it to packages/addons or a tool, or say it in general terms").toEqual([]);
+  });
+
   it("only platform files use the clock, random numbers or the process directly", () => {
     const faults: string[] = [];
     for (const path of sources) {
@@ -315,7 +339,9 @@ describe("tidy", () => {
     const faults: string[] = [];
     for (const path of sources) {
       const own = path.split("/")[1] ?? "";
-      for (const [, specifier = ""] of read(path).matchAll(/from "([^"]+)"/g)) {
+      for (const [, specifier = ""] of read(path).matchAll(
+        /(?:from |import\(|^import )"([^"]+)"/gm,
+      )) {
         if (specifier.startsWith(".")) {
           const target = relative(root, join(root, dirname(path), specifier));
           if (!target.startsWith(`packages/${own}/src/`)) faults.push(`${path} → ${specifier}`);

@@ -14,6 +14,8 @@ export const NODE_ADD_ONS: NodeAddOns = {
   podRules: {
     ...DOCKER_RULES,
     whyUnready: (pod, podDir) => (hasPendingDump(pod, podDir) ? LOADING : undefined),
+    adviseOnMissingFiles: ({ name, namespace }) =>
+      `restore them, or give them up with sagong backup start-empty ${name} -n ${namespace}`,
   },
   onVolumeRemoved: (folder) => rmSync(pendingDumpPath(folder), { force: true }),
   services: { "/backups": openBackups, "/images/ACTION": openSentImages },

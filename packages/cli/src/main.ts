@@ -19,7 +19,6 @@ import {
   RESTART_VARIABLE,
   RestartRequest,
   styleOf,
-  waitingTitle,
 } from "@sagong/base/terminal";
 import { COMMANDS, DAEMONS } from "./commands.ts";
 import { moveCommandToFront } from "./commands/command-first.ts";
@@ -29,6 +28,7 @@ import { versionText } from "./commands/version.ts";
 import { onceQuiet } from "./daemon/once-quiet.ts";
 import type { Runnable } from "./daemon/run-together.ts";
 import { styleHelp } from "./display/style-help.ts";
+import { waitingTitle } from "./display/waiting-title.ts";
 import { hideCredentials } from "./hide-credentials.ts";
 import { nodeCommand } from "./node-command.ts";
 

@@ -79,8 +79,8 @@ export {
 } from "./layout/options.ts";
 export { chooseNodes, PODS_NEED_WSL } from "./layout/choose-nodes.ts";
 export {
-  claimDevFolder,
-  emptyDevFolder,
+  claimToolFolder,
+  emptyToolFolder,
   listOwnEntries,
   recordUserFiles,
   removeOwnFiles,

@@ -196,5 +196,7 @@ export {
   KEPT_IMAGES,
   type MissingBlob,
   type SentBlob,
+  type SentImageCause,
+  sentImageReference,
 } from "./deploy/sent-images.ts";
 export { SSH_DESTINATION } from "./deploy/ssh-destination.ts";

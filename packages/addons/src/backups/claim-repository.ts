@@ -4,7 +4,7 @@
  */
 import { existsSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
-import { BACKUP_FOLDERS } from "@sagong/api/extensions";
+import { DATA_FOLDERS } from "@sagong/api/extensions";
 import { errorText, quoteIfNeeded } from "@sagong/base";
 import type { RequestLimit } from "@sagong/client/controller";
 import type { BackupSnapshot } from "../annotations/index.ts";
@@ -70,7 +70,7 @@ export class ClaimRepository {
     const { kind, text } = settings.repository;
     if (kind === "folder" && !allowedFolders.includes(text))
       throw new Error(
-        `the folder ${text} is not allowed for backups: an administrator allows it with kubectl annotate node ${nodeName} --overwrite ${BACKUP_FOLDERS}=${quoteIfNeeded([...allowedFolders, text].join(","))}`,
+        `the folder ${text} is not allowed for backups: an administrator allows it with kubectl annotate node ${nodeName} --overwrite ${DATA_FOLDERS}=${quoteIfNeeded([...allowedFolders, text].join(","))}`,
       );
     if (kind === "folder" && !statSync(text, { throwIfNoEntry: false })?.isDirectory())
       throw new Error(`the folder ${text} does not exist on ${nodeName}`);

@@ -20,7 +20,7 @@ import {
   SECRETS,
   STORAGE_CLASSES,
 } from "@sagong/api";
-import { BACKUP_FOLDERS } from "@sagong/api/extensions";
+import { DATA_FOLDERS } from "@sagong/api/extensions";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { LOCAL_PROVISIONER } from "@sagong/api/types";
 import { realClock } from "@sagong/base/real";
@@ -78,7 +78,7 @@ describe.skipIf(!canRun)(title, { timeout: 90_000 }, () => {
     symlinkSync("/etc/passwd", join(folder, "link"));
     chownSync(join(folder, "rows"), 999, 998);
     chmodSync(folder, 0o2750);
-    const metadata = { annotations: { [BACKUP_FOLDERS]: backups } };
+    const metadata = { annotations: { [DATA_FOLDERS]: backups } };
     await cluster.client.patch(NODES, { name: "node-1" }, { metadata }, MERGE);
     chownSync(folder, 999, 998);
     await cluster.restart();

@@ -5,7 +5,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { keyText } from "@sagong/api";
-import { allowedBackupFolders } from "@sagong/api/extensions";
+import { dataFoldersOf } from "@sagong/api/extensions";
 import type { Node, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, SELECTED_NODE, volumeClaimNames } from "@sagong/api/types";
 import { errorText, KeyMutex, type Logger, MetricsRegistry } from "@sagong/base";
@@ -284,7 +284,7 @@ export class VolumeBackups {
       claim: key.name,
       dataDir,
       nodeName,
-      allowedFolders: allowedBackupFolders(node()),
+      allowedFolders: dataFoldersOf(node()),
       searchPath: hostEnv["PATH"],
       clock,
       signal,

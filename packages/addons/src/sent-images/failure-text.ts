@@ -1,7 +1,7 @@
-import type { SentImageCause } from "@sagong/api/extensions";
 import { errorText, hasCode } from "@sagong/base";
 import { DiskFullError, type ImageErrorReason } from "@sagong/node/for-add-ons";
 import { ImageError } from "@sagong/node/images";
+import type { SentImageCause } from "../annotations/index.ts";
 
 /** An error whose cause `sagong why` explains. */
 export class SentImageError extends ImageError {

@@ -1,6 +1,6 @@
 /** Finds the other nodes that have a sent image. */
 import { NODES, type Stored } from "@sagong/api";
-import { parseSentImage } from "@sagong/api/extensions";
+import { parseNamespacedImage } from "@sagong/api/extensions";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
 import type { ObjectClient } from "@sagong/client";
@@ -35,7 +35,7 @@ export async function* findHolders(
     const { value: agent } = waiting.next();
     if (!agent) return;
     const source = new NodeSource(agent, image, { ...search, signal });
-    const answer = source.fetchManifest("", parseSentImage(image)?.digest ?? "").then(
+    const answer = source.fetchManifest("", parseNamespacedImage(image)?.digest ?? "").then(
       () => [source, { source }] as const,
       (error: unknown) => [source, { error }] as const,
     );

@@ -12,7 +12,7 @@ export function openSentImages(agent: AgentContext): NodeService {
   return {
     serve: (request, response) => serveImages(request, response, { images, clock }),
     pathForNodes: imageActionPath("read"),
-    sentImages: {
+    namespacedImages: {
       fetch: (name) =>
         images.fetch(name).catch((error: unknown) => {
           signal.throwIfAborted();

@@ -8,7 +8,7 @@
  */
 import type { Readable } from "node:stream";
 import { ifFound, NAMESPACES } from "@sagong/api";
-import { parseSentImage, type SentImageCause } from "@sagong/api/extensions";
+import { parseNamespacedImage } from "@sagong/api/extensions";
 import type { Namespace } from "@sagong/api/gen/core-v1";
 import type { Clock, Random } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
@@ -27,6 +27,7 @@ import {
   isKeptImage,
   type MissingBlob,
   type SentBlob,
+  type SentImageCause,
 } from "../annotations/index.ts";
 import { failureText, SentImageError } from "./failure-text.ts";
 import { findHolders } from "./find-holders.ts";
@@ -133,7 +134,7 @@ export class SentImages {
     image: string,
     question: (digest: string, namespace: Namespace) => boolean,
   ): Promise<boolean> {
-    const sent = parseSentImage(image);
+    const sent = parseNamespacedImage(image);
     if (!sent) return false;
     const { client, signal } = this.#dependencies;
     const namespace = await ifFound(client.get(NAMESPACES, { name: sent.namespace }, { signal }));

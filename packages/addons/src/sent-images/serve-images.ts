@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { pipeline } from "node:stream/promises";
-import { parseSentImage, SENT_IMAGES_HOST } from "@sagong/api/extensions";
+import { parseNamespacedImage, NAMESPACED_IMAGES_HOST } from "@sagong/api/extensions";
 import { type Clock, isRecord, limitJsonDepth, type Timer } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import { checkDigest, type ImageErrorReason } from "@sagong/node/for-add-ons";
@@ -57,8 +57,8 @@ export async function serveImages(
       throw invalid(`Cannot ${request.method} ${pathname}, expected ${expected}`);
     }
     const image = query.get("image") ?? "";
-    if (!parseSentImage(image)) {
-      const expected = `${SENT_IMAGES_HOST}/NAMESPACE/NAME@sha256:…`;
+    if (!parseNamespacedImage(image)) {
+      const expected = `${NAMESPACED_IMAGES_HOST}/NAMESPACE/NAME@sha256:…`;
       throw invalid(`image is ${JSON.stringify(image)}, expected ${expected}`);
     }
     await ACTIONS[action]({ ...dependencies, request, response, query, image });

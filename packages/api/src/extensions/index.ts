@@ -1,9 +1,9 @@
 /** Sagong's own annotations, labels and conditions. */
-export { allowedBackupFolders, BACKUP_FOLDERS } from "./protected/backup-folders.ts";
+export { dataFoldersOf, DATA_FOLDERS } from "./data-folders.ts";
 export { LOCAL_NODE_PORTS } from "./local-node-ports.ts";
 export { RESTORED_AT } from "./restored-at.ts";
 export { withPipefail } from "./shell/with-pipefail.ts";
-export { RELEASE, RELEASED_BY, releasePartOf } from "./protected/release-parts.ts";
+export { RELEASE, RELEASED_BY, releasePartOf } from "./release-parts.ts";
 export { RECREATE, RECREATED_KINDS } from "./recreate-annotation.ts";
 export { STAYS_ON_FULL_DISK, staysOnFullDisk } from "./full-disk-annotation.ts";
 export {
@@ -48,12 +48,11 @@ export {
   WIREGUARD_PORT,
 } from "./pod-tunnels.ts";
 export {
-  isSentImage,
-  parseSentImage,
-  SENT_IMAGES_HOST,
-  type SentImageCause,
-  sentImageReference,
-} from "./sent-image-name.ts";
+  isNamespacedImage,
+  parseNamespacedImage,
+  NAMESPACED_IMAGES_HOST,
+  type NamespacedImage,
+} from "./namespaced-image.ts";
 export { JOIN_NETWORK, OFFER_NETWORK } from "./shared-network.ts";
 export { isSimulatedNode, REAL_NODES, SIMULATED, SIMULATED_TAINT } from "./simulated-node.ts";
 export { ALL_PORTS, allPortsError, NAMES_SERVICE, PLACEHOLDER_PORT } from "./stable-address.ts";

@@ -189,7 +189,7 @@ function claimError(
   { operation, object, before, context: { subresource } }: AdmissionRequest,
 ): Refusal {
   if (operation !== "update") return "may only update PVC status";
-  // The annotation lets a node read the Secret of the claim's backups, also without a pod.
+  // The annotation lets a node read the Secret that an add-on needs for the claim, also without a pod.
   const { metadata, spec } = (before ?? object) as PersistentVolumeClaim;
   const selected = metadata.annotations?.[SELECTED_NODE];
   if (spec?.volumeName && object.metadata.annotations?.[SELECTED_NODE] !== selected)

@@ -11,7 +11,6 @@ import {
   ContainerCluster,
   type ContainerContext,
   type ContainerFlags,
-  offerContainer,
   requirePodNetwork,
   shareImage,
 } from "@sagong/orchestrator/in-container";
@@ -23,6 +22,7 @@ import {
 } from "@sagong/orchestrator/parts";
 import type { DevProject } from "../project/load-project.ts";
 import type { DevCluster } from "./dev-cluster.ts";
+import { offerContainer } from "./offer-container.ts";
 import { mountedPaths } from "./watch/prepare-shared-folders.ts";
 
 interface DevChoice extends ContainerFlags {
@@ -60,7 +60,7 @@ async function openCluster(
 ): Promise<DevCluster> {
   const { dataDir, engine, workloads } = options;
   requirePodNetwork(options);
-  const cluster = ContainerCluster.open(dataDir, engine, context);
+  const cluster = ContainerCluster.open(dataDir, engine, context, "sagong dev --reset");
   const isOwn = !(await cluster.isRunning());
   const start = async () => {
     const { members } = cluster;

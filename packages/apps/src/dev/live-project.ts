@@ -18,9 +18,9 @@ import type { WatchRule, Workload } from "@sagong/compose";
 import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
 import { hasSubordinateIds } from "@sagong/node/runtime";
 import {
-  claimDevFolder,
+  claimToolFolder,
   type CommandContext,
-  emptyDevFolder,
+  emptyToolFolder,
   needsUserNamespace,
 } from "@sagong/orchestrator/parts";
 import { ignoreFiles } from "../project/build/build-files.ts";
@@ -118,8 +118,8 @@ export class LiveProject {
   async start(): Promise<void> {
     const { dataDir, early, namespace } = this.#options;
     const kept = this.#project.workloads.map(({ name }) => name);
-    emptyDevFolder(dataDir, SHARED, namespace, kept);
-    claimDevFolder(dataDir, VOLUMES); // A folder of the user works too, but --reset leaves it.
+    emptyToolFolder(dataDir, SHARED, namespace, kept);
+    claimToolFolder(dataDir, VOLUMES); // A folder of the user works too, but --reset leaves it.
     await this.#prepareAll(this.#project.workloads, early, { keepsOldImages: false });
     await this.#deploy();
   }

@@ -11,6 +11,10 @@ interface Flags {
 }
 
 const TIMEOUT_MS = 300_000;
+const MOVE_ADVICE = [
+  "For servers of `sagong deploy`, `sagong deploy --remove` moves the volumes first.",
+  "To move a volume that has backups, stop the clients that write to it. Then run `sagong backup now` and `sagong backup restore-volumes VOLUME --server OTHER`.",
+];
 
 export async function nodeRemoveCommand(args: readonly string[], io: Io): Promise<number> {
   const program = createProgram("sagong node remove", io)
@@ -34,13 +38,15 @@ export async function nodeRemoveCommand(args: readonly string[], io: Io): Promis
   if (exit !== undefined) return exit;
   const { dataDir, timeout: timeoutMs, yes } = program.opts<Flags>();
   const [name = ""] = program.args; // The argument is required by its declaration.
-  const confirm = async (): Promise<boolean> =>
-    yes || (canAsk(io) && (await askYesOrNo(`Remove ${name}?`, io)));
   return runAdminCommand(
     {
       command: "node remove",
       dataDir,
       run: async (operator, dependencies) => {
+        const confirm = async (warning: string): Promise<boolean> => {
+          dependencies.say([warning, ...MOVE_ADVICE].join("\n"));
+          return yes || (canAsk(io) && (await askYesOrNo(`Remove ${name}?`, io)));
+        };
         await removeMachine({ name, timeoutMs, confirm }, operator, dependencies);
         io.out(`${name} was removed\n`);
       },

@@ -1,7 +1,8 @@
 import { VirtualClock } from "@sagong/base";
-import { PLAIN, StatusLine, waitingTitle } from "@sagong/base/terminal";
+import { PLAIN, StatusLine } from "@sagong/base/terminal";
 import { Progress } from "@sagong/orchestrator/parts";
 import { expect, it } from "vitest";
+import { waitingTitle } from "./waiting-title.ts";
 
 const ERASE = "\r\u001b[K";
 

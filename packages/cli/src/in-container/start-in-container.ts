@@ -42,7 +42,12 @@ export async function startInContainer(start: StartInContainerOptions, io: Io): 
   }>();
   requirePodNetwork(flags);
   const progress = new Progress(io, realClock());
-  const cluster = ContainerCluster.open(dataDir, start.engine, { io, progress });
+  const cluster = ContainerCluster.open(
+    dataDir,
+    start.engine,
+    { io, progress },
+    "sagong dev --reset",
+  );
   const place = `the container ${cluster.name}`;
   if (await cluster.isRunning()) {
     const runs = `The cluster in ${dataDir} already runs in ${place}`;

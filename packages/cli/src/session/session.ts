@@ -3,7 +3,7 @@
  * and kubeconfig, runs the command, and prints its error.
  */
 import { ApiError, STORE_UNAVAILABLE } from "@sagong/api";
-import { quoteIfNeeded } from "@sagong/base";
+import { isRecord, quoteIfNeeded } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import {
   type Command,
@@ -13,7 +13,12 @@ import {
   type Io,
   printError,
 } from "@sagong/base/terminal";
-import { openPastSession, startDeadline, UnknownTypeError } from "@sagong/client/objects";
+import {
+  ForeignDocumentError,
+  openPastSession,
+  startDeadline,
+  UnknownTypeError,
+} from "@sagong/client/objects";
 import {
   ConnectionError,
   findKubeconfig,
@@ -35,6 +40,8 @@ import { createProgram, parseArguments } from "../command-line.ts";
 import { similarCommand } from "../similar-command.ts";
 import { addOptions, collectUnsplit, goDurationMs, kubectlArguments } from "./kubectl-flags.ts";
 
+const COMPOSE_ADVICE =
+  "This looks like a Compose file: sagong deploy -f FILE shows its changes and asks before it makes them";
 const STORE_ADVICE =
   "The store needs a majority of its members. To check them, run `sagong doctor` on one of their machines.";
 
@@ -99,9 +106,15 @@ async function runObjectCommand<F>(
 function lineWithHint(error: unknown): string {
   if (error instanceof ApiError && isStoreSilent(error))
     return `${errorLine(error)}\n${STORE_ADVICE}`;
+  if (error instanceof ForeignDocumentError && isComposeFile(error.document))
+    return `${errorLine(error)}. ${COMPOSE_ADVICE}`;
   const similar =
     error instanceof UnknownTypeError && similarCommand(error.word.toLowerCase(), error.known);
   return `${errorLine(error)}${similar ? ` (did you mean ${similar}?)` : ""}`;
+}
+
+function isComposeFile({ services, include }: ForeignDocumentError["document"]): boolean {
+  return isRecord(services) || Array.isArray(include);
 }
 
 function isStoreSilent({ message, details }: ApiError): boolean {

@@ -27,7 +27,12 @@ export { splitJsonStream } from "./json-stream.ts";
 export { LAST_APPLIED, lastApplied } from "./last-applied.ts";
 export { findLogSources, type LogSelection, type LogSource } from "./log-sources.ts";
 export { type ManifestTarget, manifestTarget } from "./manifest-target.ts";
-export { ObjectError, UnknownTypeError, withContext } from "./object-error.ts";
+export {
+  ForeignDocumentError,
+  ObjectError,
+  UnknownTypeError,
+  withContext,
+} from "./object-error.ts";
 export { objectEvents } from "./object-events.ts";
 export { authorText, deletionsOf, describeChanges, historyOf } from "./object-history.ts";
 export type {

@@ -1,5 +1,5 @@
 /**
- * The one judge of data loss: finds the claims, volumes, snapshots and backups that go with a set
+ * The one judge of data loss: finds the claims, volumes, snapshots and data folders that go with a set
  * of writes.
  *
  * DL1 The judge follows namespaces, definitions, nodes, chains of owners, the retention policies of
@@ -8,7 +8,7 @@
  *     caller that knows passes them as deleted, and so learns of their ephemeral volumes.
  */
 import { isReplacingDefinition, type KubeObject, type ObjectKey, type Resource } from "@sagong/api";
-import { allowedBackupFolders } from "@sagong/api/extensions";
+import { dataFoldersOf } from "@sagong/api/extensions";
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
@@ -32,7 +32,7 @@ export interface DataLoss extends DataHolder {
   readonly cause: string;
   /** Whether the data belongs to an ephemeral volume, which is meant to end with its pod. */
   readonly isEphemeral?: boolean;
-  /** Whether the files stay on a machine that leaves. The object is a volume, or a node with backups. */
+  /** Whether the files stay on a machine that leaves. The object is a volume, or a node with data folders. */
   readonly isStranded?: boolean;
 }
 
@@ -65,7 +65,7 @@ export async function judgeDataLoss(of: DataLossCase): Promise<readonly DataLoss
   for (const { resource, key, after } of of.writes) {
     if (after || !isKind(resource, NODE)) continue;
     const object = await of.read({ apiVersion: "v1", kind: NODE.kind }, key);
-    const folders = allowedBackupFolders(object).join(", ");
+    const folders = dataFoldersOf(object).join(", ");
     if (object && folders)
       losses.push({ resource, object, cause: `in ${folders}`, isStranded: true });
   }

@@ -19,6 +19,16 @@ export class UnknownTypeError extends ObjectError {
   }
 }
 
+/** A document has neither apiVersion nor kind. A tool may know its format. */
+export class ForeignDocumentError extends ObjectError {
+  readonly document: Readonly<Record<string, unknown>>;
+
+  constructor(message: string, document: Readonly<Record<string, unknown>>) {
+    super(message);
+    this.document = document;
+  }
+}
+
 /** Adds the attempted action to an error: `error when creating "web.yaml": …`. */
 export function withContext(error: unknown, context: string): unknown {
   if (!(error instanceof ApiError) || error.reason === "Invalid") return error;

@@ -11,9 +11,6 @@ const faults = (text: string): readonly string[] =>
 
 const MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n";
 
-const COMPOSE_FAULT =
-  "apiVersion not set. This looks like a Compose file: sagong deploy -f FILE shows its changes and asks before it makes them";
-
 describe("parseManifests()", () => {
   it("reads documents and skips empty ones", () => {
     const found = parseValidManifests(
@@ -92,8 +89,8 @@ describe("parseManifests()", () => {
     ["- a\n", "line 1: expected an object with apiVersion and kind"],
     ["apiVersion: v1\n", "line 1: kind not set"],
     ["\n\nkind: Pod\n", "line 3: apiVersion not set"],
-    ["name: a\nservices: {web: {image: a}}\n", `line 1: ${COMPOSE_FAULT}`],
-    ["include: [a.yaml]\n", `line 1: ${COMPOSE_FAULT}`],
+    ["name: a\nservices: {web: {image: a}}\n", "line 1: apiVersion not set"],
+    ["include: [a.yaml]\n", "line 1: apiVersion not set"],
     ["kind: Pod\nservices: {}\n", "line 1: apiVersion not set"],
     ["apiVersion: 1\nkind: Pod\n", "line 1: apiVersion is 1, expected a string"],
     ["apiVersion: v1\nkind: Pod\nmetadata: x\n", "line 1: metadata is not a mapping"],

@@ -3,7 +3,7 @@ import type { KubeObject } from "@sagong/api";
 import { KUBERNETES_YAML, writeJson } from "@sagong/api/codec";
 import { isRecord } from "@sagong/base";
 import type { Document } from "yaml";
-import { ObjectError } from "./object-error.ts";
+import { ForeignDocumentError, ObjectError } from "./object-error.ts";
 import { documentValue, type DocumentLocation, readDocuments } from "./read-documents.ts";
 
 export interface Manifest {
@@ -41,15 +41,12 @@ function manifestsOf(document: Document, place: DocumentLocation): readonly Pars
 }
 
 function flattenLists(value: unknown, place: DocumentLocation): readonly ParsedManifest[] {
-  const fault = (what: string): readonly ObjectError[] => [
-    new ObjectError(`cannot use ${place.source}: ${place.place}: ${what}`),
-  ];
+  const faultText = (what: string): string => `cannot use ${place.source}: ${place.place}: ${what}`;
+  const fault = (what: string): readonly ObjectError[] => [new ObjectError(faultText(what))];
   if (!isRecord(value)) return fault("expected an object with apiVersion and kind");
   const { apiVersion, kind, items, metadata = {} } = value;
-  if (!apiVersion && !kind && (isRecord(value["services"]) || Array.isArray(value["include"])))
-    return fault(
-      "apiVersion not set. This looks like a Compose file: sagong deploy -f FILE shows its changes and asks before it makes them",
-    );
+  if (apiVersion === undefined && kind === undefined)
+    return [new ForeignDocumentError(faultText("apiVersion not set"), value)];
   for (const [field, found] of Object.entries({ apiVersion, kind })) {
     if (found === undefined || found === null || found === "") return fault(`${field} not set`);
     if (typeof found !== "string") {

@@ -25,7 +25,7 @@ export interface KubeconfigChoice {
   readonly accountFolder?: string;
 }
 
-/** `sagong deploy` writes this file. It leads to production, so only the user may choose it. */
+/** The file of a project's servers. It leads to production, so only the user may choose it. */
 const SERVERS_KUBECONFIG = ".sagong-deploy/kubeconfig";
 const FOLDER_KUBECONFIG = join(".sagong", "kubeconfig");
 

@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { extname, join } from "node:path";
 import { errorText } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
-import { DEPLOY_FOLDER, type Io } from "@sagong/base/terminal";
+import { SERVERS_FOLDER, type Io } from "@sagong/base/terminal";
 import { decodeText } from "@sagong/base/text-file";
 import { type ManifestTarget, manifestTarget } from "../objects/manifest-target.ts";
 import { ObjectError } from "../objects/object-error.ts";
@@ -134,7 +134,7 @@ function filesIn(folder: string, recursive: boolean): readonly SourceFile[] {
   return entries.flatMap((entry): readonly SourceFile[] => {
     const path = join(folder, entry.name);
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) {
-      return recursive && entry.name !== DEPLOY_FOLDER ? filesIn(path, recursive) : [];
+      return recursive && entry.name !== SERVERS_FOLDER ? filesIn(path, recursive) : [];
     }
     return EXTENSIONS.includes(extname(path)) ? [{ source: path, path }] : [];
   });

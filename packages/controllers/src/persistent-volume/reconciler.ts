@@ -175,7 +175,7 @@ export class PersistentVolumeController implements Controller {
       isNamed,
       this.#context.nowText(),
     );
-    // Resizers and backups write to the same list of conditions.
+    // Resizers and add-ons write to the same list of conditions.
     const change = { object: bound, wanted, onlyThisVersion: true };
     await this.#expand(await writeStatus(client, CLAIMS, change), volume);
   }

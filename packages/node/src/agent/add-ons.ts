@@ -22,14 +22,14 @@ export interface NodeService {
   serve(request: IncomingMessage, response: ServerResponse): Promise<void>;
   /** A path that every node of the cluster may call. */
   readonly pathForNodes?: string;
-  readonly sentImages?: SentImageSource;
+  readonly namespacedImages?: NamespacedImageSource;
   onPodChange?(pod: Pod): void;
   renderMetrics?(): string;
   close?(): Promise<void>;
 }
 
 /** Provides the images that no registry has. The agent decides which pods may use them. */
-export interface SentImageSource {
+export interface NamespacedImageSource {
   /** Makes the image ready for containers. Rejects with `RuntimeError`. */
   fetch(name: string): Promise<void>;
   /** Whether garbage collection must spare the image. */

@@ -5,7 +5,7 @@ import type { MetricsRegistry } from "@sagong/base";
 import type { NodeClient } from "@sagong/client/agent";
 import { EventRecorder } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
-import type { AgentContext, NodeService, SentImageSource } from "./add-ons.ts";
+import type { AgentContext, NodeService, NamespacedImageSource } from "./add-ons.ts";
 import type { NodeAgentDependencies, NodeAgentOptions } from "./agent-options.ts";
 import { NodeDevices } from "./devices/node-devices.ts";
 import { KeptLogs } from "./logs/kept-logs.ts";
@@ -13,7 +13,7 @@ import { NodeNetwork } from "./network/node-network.ts";
 import { NodeEvents } from "./node-status/node-events.ts";
 import { ImageAccess } from "./pod/images/image-access.ts";
 import { NodeImages } from "./pod/images/node-images.ts";
-import { isNamedByPod } from "./pod/images/sent-image-rules.ts";
+import { isNamedByPod } from "./pod/images/namespaced-images.ts";
 import { ProbeMetrics } from "./pod/probes/probe-metrics.ts";
 import type { NodePods } from "./pods/node-pods.ts";
 import { StatusManager } from "./pods/status-manager.ts";
@@ -37,7 +37,7 @@ export interface AgentParts {
   readonly trustBundles: TrustBundles;
   readonly imageAccess: ImageAccess;
   readonly images: NodeImages;
-  readonly sentImages: SentImageSource | undefined;
+  readonly namespacedImages: NamespacedImageSource | undefined;
   readonly storage: NodeStorage;
   /** By route. */
   readonly addedServices: ReadonlyMap<string, NodeService>;
@@ -81,8 +81,8 @@ export function openParts(options: NodeAgentOptions, dependencies: PartsDependen
     imageAccess,
     volumeImages: storage.images,
     isKept: async (name) =>
-      isNamedByPod(name, assignedPods.list()) || (sentImages?.isKept(name) ?? false),
-    isExpired: async (name) => sentImages?.isExpired(name) ?? false,
+      isNamedByPod(name, assignedPods.list()) || (namespacedImages?.isKept(name) ?? false),
+    isExpired: async (name) => namespacedImages?.isExpired(name) ?? false,
   });
   const context: AgentContext = {
     ...options,
@@ -92,7 +92,7 @@ export function openParts(options: NodeAgentOptions, dependencies: PartsDependen
     assignedPods: () => assignedPods.list(),
     claims: storage.local.claims,
     wakePod: ({ metadata }) => pods()?.wake(metadata.uid ?? ""),
-    onImageWanted: (name) => images.noteSent(name),
+    onImageWanted: (name) => images.noteWanted(name),
   };
   const addedServices = new Map(
     Object.entries(dependencies.addOns?.services ?? {}).map(([route, open]) => [
@@ -100,7 +100,9 @@ export function openParts(options: NodeAgentOptions, dependencies: PartsDependen
       open(context),
     ]),
   );
-  const sentImages = addedServices.values().find((one) => one.sentImages)?.sentImages;
+  const namespacedImages = addedServices
+    .values()
+    .find((one) => one.namespacedImages)?.namespacedImages;
   return {
     events,
     nodeEvents,
@@ -112,7 +114,7 @@ export function openParts(options: NodeAgentOptions, dependencies: PartsDependen
     trustBundles: new TrustBundles(dependencies),
     imageAccess,
     images,
-    sentImages,
+    namespacedImages,
     storage,
     addedServices,
     devices: new NodeDevices(options, {

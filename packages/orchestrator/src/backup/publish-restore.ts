@@ -1,5 +1,5 @@
 /**
- * Tells all users when the cluster was restored. Backups of volumes from before that time belong to
+ * Tells all users when the cluster was restored. Data that add-ons saved before that time belongs to
  * the original. The API server writes this, because only it has the keys of encrypted objects.
  */
 import { CLUSTER_ROLE_BINDINGS, CLUSTER_ROLES, NAMESPACES } from "@sagong/api";

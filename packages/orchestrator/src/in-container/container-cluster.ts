@@ -14,7 +14,7 @@ import { writeEnvironmentFile } from "../layout/environment-file.ts";
 import type { ClusterLayout } from "../layout/layout.ts";
 import { ClusterError } from "../layout/options.ts";
 import {
-  claimDevFolder,
+  claimToolFolder,
   recordUserFiles,
   removeOwnFiles,
   listUnexpectedEntries,
@@ -89,10 +89,15 @@ export class ContainerCluster {
    * Returns the folder's cluster, or a new cluster. Throws `ClusterError` if the folder contains
    * anything else.
    */
-  static open(dataDir: string, engine: EngineName, context: ContainerContext): ContainerCluster {
+  static open(
+    dataDir: string,
+    engine: EngineName,
+    context: ContainerContext,
+    resetCommand: string,
+  ): ContainerCluster {
     const refusal = (why: string): ClusterError =>
       new ClusterError(
-        `Cannot use --in ${engine}: ${dataDir} ${why}; choose another --data-dir, or delete all its data with \`sagong dev --reset --in ${engine}\``,
+        `Cannot use --in ${engine}: ${dataDir} ${why}; choose another --data-dir, or delete all its data with \`${resetCommand} --in ${engine}\``,
       );
     const found = ContainerCluster.find(dataDir, context);
     if (found?.engine.name === engine) return found;
@@ -230,7 +235,7 @@ export class ContainerCluster {
         `Cannot start the cluster of ${this.#dataDir}: ${record.engine} has no volume ${record.name} with its data; to begin with an empty cluster, move that folder aside`,
       );
     }
-    claimDevFolder(this.#dataDir, "volumes"); // The container mounts its own here.
+    claimToolFolder(this.#dataDir, "volumes"); // The container mounts its own here.
     this.#saveRecord(record);
     const ignore = join(this.#dataDir, ".gitignore");
     if (!existsSync(ignore)) writeFileSync(ignore, "*\n");

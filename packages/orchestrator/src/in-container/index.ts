@@ -14,7 +14,6 @@ export {
 export { ENGINES, readContainerRecord } from "./container-record.ts";
 export { runHostRelay } from "./host-relay.ts";
 export type { ClusterAccess } from "./node-messages.ts";
-export { offerContainer } from "./offer-container.ts";
 export { openRelays } from "./port-relay.ts";
 export { clusterPorts, containerLayout, INNER_DATA_DIR, RELAY_KEY } from "./run-arguments.ts";
 export { shareImage, shareWithCluster } from "./share-image.ts";

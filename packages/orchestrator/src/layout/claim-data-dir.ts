@@ -11,7 +11,7 @@ import { checkClusterRecord, type DataDirClaim } from "./check-cluster-record.ts
 import { readRecord, writeRecord } from "./cluster-record.ts";
 import { hostNetwork, type NetworkKind, type NetworkRecord, podNetwork } from "./network.ts";
 import { ClusterError } from "./options.ts";
-import { closeDevFolders, listUnexpectedEntries } from "./own-files.ts";
+import { closeToolFolders, listUnexpectedEntries } from "./own-files.ts";
 
 /** Excludes the folder, which contains private keys, from a surrounding Git repository. */
 const IGNORE = ".gitignore";
@@ -45,7 +45,7 @@ export async function claimDataDir(options: DataDirClaim): Promise<() => void> {
       });
     }
     if (!existsSync(`${dataDir}/${IGNORE}`)) writeFileSync(`${dataDir}/${IGNORE}`, "*\n");
-    closeDevFolders(dataDir);
+    closeToolFolders(dataDir);
     if (process.getuid?.() === 0) makeTraversableByPods(dataDir);
     return release;
   } catch (error) {

@@ -18,7 +18,7 @@ import { ClusterError } from "./options.ts";
 import { removeFolder } from "./remove-folder.ts";
 
 /**
- * `cluster`: created by `sagong start` or `sagong dev`. `machine`: belongs to a control plane
+ * `cluster`: created by `sagong start`. `machine`: belongs to a control plane
  * machine. `node`: created by `sagong join`.
  */
 export type FolderKind = "cluster" | "machine" | "node";
@@ -46,7 +46,7 @@ const OWN_TEXTS: ReadonlyMap<string, string> = new Map([
   ["package.json", "{}\n"],
 ]);
 /**
- * Folders that `sagong dev` creates. Projects often have folders with these names, so Sagong marks
+ * Folders that tools add. Projects often have folders with these names, so Sagong marks
  * its own with `MARK`.
  */
 const MARKED: readonly string[] = ["dev", "volumes"];
@@ -119,35 +119,35 @@ export function listUnexpectedEntries(dataDir: string): readonly string[] {
 }
 
 /**
- * Creates a `sagong dev` folder if it is missing. Returns false if the folder belongs to the user.
+ * Creates a tool's folder if it is missing. Returns false if the folder belongs to the user.
  */
-export function claimDevFolder(dataDir: string, name: string): boolean {
+export function claimToolFolder(dataDir: string, name: string): boolean {
   const folder = join(dataDir, name);
   if (existsSync(folder) && !listOwnEntries(dataDir, "cluster").includes(name)) return false;
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, MARK), "");
-  closeDevFolders(dataDir);
+  closeToolFolders(dataDir);
   return true;
 }
 
 /** Keeps other accounts out of volumes and staged files, whose modes the containers choose. */
-export function closeDevFolders(dataDir: string): void {
+export function closeToolFolders(dataDir: string): void {
   for (const name of MARKED)
     if (existsSync(join(dataDir, name, MARK))) chmodSync(join(dataDir, name), 0o700);
 }
 
 /**
- * Empties one project's part of a `sagong dev` folder, except for the entries in `kept`. Throws
+ * Empties one project's part of a tool's folder, except for the entries in `kept`. Throws
  * `ClusterError` if the folder belongs to the user.
  */
-export function emptyDevFolder(
+export function emptyToolFolder(
   dataDir: string,
   name: string,
   project: string,
   kept: readonly string[] = [],
 ): void {
   const folder = join(dataDir, name);
-  if (!claimDevFolder(dataDir, name)) {
+  if (!claimToolFolder(dataDir, name)) {
     throw new ClusterError(
       `Cannot use ${folder}: Sagong needs this name for its own files; move the folder away, or choose another --data-dir`,
     );

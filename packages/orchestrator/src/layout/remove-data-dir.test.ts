@@ -12,7 +12,7 @@ import { tmpdir } from "node:os";
 import { dirname } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { claimDataDir } from "./claim-data-dir.ts";
-import { claimDevFolder, emptyDevFolder, recordUserFiles, removeOwnFiles } from "./own-files.ts";
+import { claimToolFolder, emptyToolFolder, recordUserFiles, removeOwnFiles } from "./own-files.ts";
 import { removeDataDir } from "./remove-data-dir.ts";
 
 let dir: string;
@@ -63,14 +63,14 @@ const OF_CLUSTER = ["env", "kubeconfig", "pki/ca.key", "store-1/a", "node-1/a", 
 
 it("removeDataDir() keeps the user's files, and a new cluster can start beside them", async () => {
   (await claimDataDir({ dataDir, members: 1 }))();
-  claimDevFolder(dataDir, "volumes");
+  claimToolFolder(dataDir, "volumes");
   const users = [".gitignore", "app.yaml", "dev", "lock.json", "node", "snapshot.db"];
   createFiles(
     ...OF_CLUSTER,
     "volumes/db/a",
     ...users.map((one) => (one === "dev" ? "dev/a" : one)),
   );
-  expect(() => emptyDevFolder(dataDir, "dev", "a")).toThrow("move the folder away");
+  expect(() => emptyToolFolder(dataDir, "dev", "a")).toThrow("move the folder away");
   for (let round = 0; round < 2; round++) {
     removeDataDir(dataDir);
     removeDataDir(dataDir); // A second reset finds nothing to do.
@@ -101,7 +101,7 @@ it("removeOwnFiles() keeps files that were in a node's folder before the node jo
 it("the volumes of sagong dev are closed to other accounts, also if they were open", async () => {
   const volumes = `${dataDir}/volumes`;
   (await claimDataDir({ dataDir, members: 1 }))();
-  claimDevFolder(dataDir, "volumes");
+  claimToolFolder(dataDir, "volumes");
   expect(statSync(volumes).mode & 0o777).toBe(0o700);
   chmodSync(volumes, 0o755);
   (await claimDataDir({ dataDir, members: 1 }))();

@@ -42,8 +42,6 @@ export async function describeVolumesAtRisk(
     `The current data of these volumes is only on ${machine}:`,
     ...lines.toSorted(),
     "The files stay there, so their pods stop and cannot start on another machine.",
-    "For servers of `sagong deploy`, `sagong deploy --remove` moves the volumes first.",
-    "To move a volume that has backups, stop the clients that write to it. Then run `sagong backup now` and `sagong backup restore-volumes VOLUME --server OTHER`.",
   ].join("\n");
 }
 

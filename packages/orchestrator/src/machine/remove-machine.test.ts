@@ -1,5 +1,5 @@
 import { NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, PODS } from "@sagong/api";
-import { BACKUP_FOLDERS } from "@sagong/api/extensions";
+import { DATA_FOLDERS } from "@sagong/api/extensions";
 import type { NodeSelectorTerm } from "@sagong/api/gen/core-v1";
 import { realClock } from "@sagong/base/real";
 import { openMemoryCluster } from "@sagong/insight/fork";
@@ -33,7 +33,7 @@ it("removeMachine() needs no yes for a machine without volumes", async () => {
 
 it("removeMachine() names backups and the claims of the machine's pods", async () => {
   const { client, said, remove } = await openCluster(BY_NAME);
-  const annotations = { [BACKUP_FOLDERS]: "/backups" };
+  const annotations = { [DATA_FOLDERS]: "/backups" };
   await client.patch(NODES, { name: "a" }, { metadata: { annotations } }, { type: "merge" });
   const { metadata } = await client.create(PODS, {
     metadata: { namespace: "default", name: "web" },
@@ -70,7 +70,14 @@ async function openCluster(term: NodeSelectorTerm) {
   const admin: unknown = { client, store: { memberList: () => ({ members: [] }) } };
   const remove = (name: string, answer: boolean): Promise<void> =>
     removeMachine(
-      { name, timeoutMs: 60_000, confirm: () => Promise.resolve(answer) },
+      {
+        name,
+        timeoutMs: 60_000,
+        confirm: (warning) => {
+          said.push(warning);
+          return Promise.resolve(answer);
+        },
+      },
       admin as ControlPlaneAdmin, // Worker nodes have no store member.
       { clock, signal, say: (sentence) => said.push(sentence) },
     );

@@ -39,8 +39,8 @@ export interface RemovalOptions {
   readonly name: string;
   /** Maximum time for the pods to end. */
   readonly timeoutMs: number;
-  /** Asks whether to go on. Called before any change, and only if the machine has volumes. */
-  readonly confirm: () => Promise<boolean>;
+  /** Shows the warning, and asks whether to go on. Called before any change, and only if the machine has volumes. */
+  readonly confirm: (warning: string) => Promise<boolean>;
 }
 
 const LEAVE_MS = 30_000;
@@ -70,8 +70,7 @@ export async function removeMachine(
   for (const sentence of await describeOtherLosses(name, client)) say(sentence);
   const warning = await describeVolumesAtRisk(name, client);
   if (warning !== undefined) {
-    say(warning);
-    if (!(await confirm()))
+    if (!(await confirm(warning)))
       throw new ClusterError(
         `Nothing was changed, because ${name} has volumes. To remove it anyway, add --yes`,
       );

@@ -5,7 +5,7 @@ const FOLDER = `/run/systemd/system/${SERVICE}.d`;
 /** systemd reads the files of a unit in the order of their names. */
 const FILE = `${FOLDER}/zz-force-new-cluster.conf`;
 
-/** A script for `sh -eu`, because `sagong deploy` also runs it on servers of earlier versions. */
+/** A script for `sh -eu`, because it also runs through ssh on servers of earlier versions. */
 export const CONTINUE_SERVICE_ALONE: string = String.raw`rm -f ${FILE}
 systemctl daemon-reload
 command=$(systemctl cat ${SERVICE} | sed -e :a -e '/\\$/{N;s/\\\n/ /;ba' -e '}' | sed -n 's/^ExecStart=//p' | tail -n 1)

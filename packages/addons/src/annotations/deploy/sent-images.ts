@@ -2,6 +2,7 @@
  * Images that `sagong deploy` sends to the nodes, without a registry: the requests to
  * node agents, and the annotation that protects them from garbage collection. Pure.
  */
+import { NAMESPACED_IMAGES_HOST, type NamespacedImage } from "@sagong/api/extensions";
 import type { Namespace } from "@sagong/api/gen/core-v1";
 
 /**
@@ -59,3 +60,16 @@ export function isExpiredImage(digest: string, namespace: Namespace): boolean {
   const mayExpire = namespace.metadata.annotations?.[EXPIRE_IMAGES] === "true";
   return mayExpire && !isKeptImage(digest, namespace);
 }
+
+export function sentImageReference({ namespace, name, digest }: NamespacedImage): string {
+  return `${NAMESPACED_IMAGES_HOST}/${namespace}/${name}@${digest}`;
+}
+
+/** The `cause` in the details of an event about an image that a node cannot provide. */
+export type SentImageCause =
+  | "DiskFull"
+  | "OtherNamespace"
+  | "NeedsRegistry"
+  | "WrongPlatform"
+  | "NoHolder"
+  | "NoAnsweringHolder";

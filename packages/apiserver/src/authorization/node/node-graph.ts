@@ -3,7 +3,7 @@
  * and slices:
  *
  *   node ◀── pod ◀── secret, config map, service account, resource claim, claim ◀── volume ◀── secret
- *   node ◀── claim with backups ◀── secret
+ *   node ◀── claim ◀── secret that an add-on needs
  *   node ◀── volume attachment, resource slice, pod certificate request
  *
  * Pure.

@@ -11,6 +11,7 @@ import {
   type ImageAction,
   imageActionPath,
   REHEARSAL_OF,
+  sentImageReference,
 } from "@sagong/addons/annotations";
 import {
   CONFIG_MAPS,
@@ -25,7 +26,7 @@ import {
   ROOT_CA_NAME,
   SECRETS,
 } from "@sagong/api";
-import { parseSentImage, RELEASE, sentImageReference } from "@sagong/api/extensions";
+import { parseNamespacedImage, RELEASE } from "@sagong/api/extensions";
 import type { Container, Namespace } from "@sagong/api/gen/core-v1";
 import { configNames, localVolume } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
@@ -184,7 +185,7 @@ async function shareImage(
   container: Container,
   node: string,
 ): Promise<Container> {
-  const sent = parseSentImage(container.image ?? "");
+  const sent = parseNamespacedImage(container.image ?? "");
   if (sent?.namespace !== namespace) return container;
   const image = sentImageReference({ ...sent, namespace: rehearsalNamespace(namespace) });
   const post = (action: ImageAction, name: string): Promise<unknown> => {

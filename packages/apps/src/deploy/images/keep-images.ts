@@ -1,6 +1,6 @@
 import { EXPIRE_IMAGES, KEPT_IMAGES } from "@sagong/addons/annotations";
 import { NAMESPACES } from "@sagong/api";
-import { parseSentImage } from "@sagong/api/extensions";
+import { parseNamespacedImage } from "@sagong/api/extensions";
 import type { ObjectSession } from "@sagong/client/objects";
 
 /**
@@ -13,7 +13,9 @@ export async function keepImages(
   references: Iterable<string>,
   { hasServers = false }: { readonly hasServers?: boolean } = {},
 ): Promise<void> {
-  const digests = new Set([...references].flatMap((one) => parseSentImage(one)?.digest ?? []));
+  const digests = new Set(
+    [...references].flatMap((one) => parseNamespacedImage(one)?.digest ?? []),
+  );
   // Users who only use registries may lack the right to change the namespace.
   if (digests.size === 0) return;
   const annotations = {

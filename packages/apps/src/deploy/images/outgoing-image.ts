@@ -1,6 +1,5 @@
 /** Reads an image of this machine for sending. */
-import type { SentBlob } from "@sagong/addons/annotations";
-import { sentImageReference } from "@sagong/api/extensions";
+import { type SentBlob, sentImageReference } from "@sagong/addons/annotations";
 import { CommandError } from "@sagong/client/session";
 import {
   type ImageStore,

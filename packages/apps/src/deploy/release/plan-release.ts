@@ -1,6 +1,6 @@
 /** Finds out what a release would change, and describes it. Changes nothing. */
 import { INGRESSES, isApiError, type KubeObject, NODES } from "@sagong/api";
-import { BACKUP_FOLDERS } from "@sagong/api/extensions";
+import { DATA_FOLDERS } from "@sagong/api/extensions";
 import { deletesClaims } from "@sagong/client/objects";
 import { CommandError, type Session } from "@sagong/client/session";
 import { findPlanLosses } from "../../project/find-plan-losses.ts";
@@ -164,7 +164,7 @@ async function checkBackupFolders(
       .filter((folder) => !repositoryFolders(before).includes(folder))
       .map(
         (folder) =>
-          `An administrator must create ${folder} on each node, and allow it in the node's annotation ${BACKUP_FOLDERS}.`,
+          `An administrator must create ${folder} on each node, and allow it in the node's annotation ${DATA_FOLDERS}.`,
       );
   }
 }

@@ -1,6 +1,6 @@
 import { BACKUP } from "@sagong/addons/annotations";
 import type { KubeObject } from "@sagong/api";
-import { BACKUP_FOLDERS } from "@sagong/api/extensions";
+import { DATA_FOLDERS } from "@sagong/api/extensions";
 import { expect, it } from "vitest";
 import { testObject } from "../../testing/released-app.ts";
 import {
@@ -32,7 +32,7 @@ it("changeWarnings() names a domain that is lost, but not one that moves", () =>
 
 it("folderWarnings() names only the nodes that do not allow the folder, and keeps their others", () => {
   const nodes = Object.entries({ a: "/mnt/a", b: "", c: "", d: "/other" }).map(([name, text]) => ({
-    metadata: { name, annotations: { [BACKUP_FOLDERS]: text } },
+    metadata: { name, annotations: { [DATA_FOLDERS]: text } },
   }));
   const folders = repositoryFolders(backups("/mnt/a/", "x"));
   expect(folderWarnings(folders, nodes)).toEqual([

@@ -1,7 +1,7 @@
 /** Names the consequences of a release that its list of changes does not show. Pure. */
 import { BACKUP, backupEntriesOf } from "@sagong/addons/annotations";
 import type { KubeObject } from "@sagong/api";
-import { allowedBackupFolders, BACKUP_FOLDERS } from "@sagong/api/extensions";
+import { dataFoldersOf, DATA_FOLDERS } from "@sagong/api/extensions";
 import type { Node, Secret } from "@sagong/api/gen/core-v1";
 import type { HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
@@ -100,15 +100,13 @@ export function folderWarnings(
   folders: readonly string[],
   nodes: readonly Node[],
 ): readonly string[] {
-  const lacking = nodes.filter((node) =>
-    folders.some((one) => !allowedBackupFolders(node).includes(one)),
-  );
+  const lacking = nodes.filter((node) => folders.some((one) => !dataFoldersOf(node).includes(one)));
   const valueFor = (node: Node): string =>
-    [...new Set([...allowedBackupFolders(node), ...folders])].join(",");
+    [...new Set([...dataFoldersOf(node), ...folders])].join(",");
   return [...new Set(lacking.map(valueFor))].map((allowed) => {
     const group = lacking.filter((node) => valueFor(node) === allowed);
     const names = group.map(({ metadata }) => metadata.name).join(" ");
-    return `Warning: backups fail until you create ${folders.join(", ")} on these nodes, and allow it: kubectl annotate nodes ${names} --overwrite ${BACKUP_FOLDERS}=${quoteIfNeeded(allowed)}`;
+    return `Warning: backups fail until you create ${folders.join(", ")} on these nodes, and allow it: kubectl annotate nodes ${names} --overwrite ${DATA_FOLDERS}=${quoteIfNeeded(allowed)}`;
   });
 }
 

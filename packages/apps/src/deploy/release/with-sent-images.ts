@@ -2,7 +2,7 @@
  * Sends the built and the private images of a release. The servers get no login to a registry: it
  * may expire within hours, and often allows much more than these pulls.
  */
-import { parseSentImage } from "@sagong/api/extensions";
+import { parseNamespacedImage } from "@sagong/api/extensions";
 import { seededRandom } from "@sagong/base";
 import { randomSeed } from "@sagong/base/real";
 import { CommandError, type Session } from "@sagong/client/session";
@@ -48,13 +48,13 @@ async function prepareSource(
   if (!isPrivate) {
     const pinned = `${name}@${digest}`;
     // An image that the release has kept from the previous one may come from a colleague's machine.
-    const isForeign = parseSentImage(reference) && !(await findLocalImage(store, pinned));
+    const isForeign = parseNamespacedImage(reference) && !(await findLocalImage(store, pinned));
     return isForeign ? undefined : pinned;
   }
   // The name has no tag, so that `sagong dev` keeps the image for this machine's platform.
   const source = storedName({ ...parseImageReference(name), digest });
   if (await store.find(source)) return source;
-  if (parseSentImage(reference) && (await hasImage(session, reference, store.dir)))
+  if (parseNamespacedImage(reference) && (await hasImage(session, reference, store.dir)))
     return undefined;
   const { io, clock, signal } = session;
   io.err(`Pulling ${name} with this machine's login\n`);

@@ -7,7 +7,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "n
 import { join } from "node:path";
 import { errorText, hasCode, isRecord } from "@sagong/base";
 import { replaceFileDurably } from "@sagong/base/real";
-import { DEPLOY_FOLDER } from "@sagong/base/terminal";
+import { SERVERS_FOLDER } from "@sagong/base/terminal";
 import { readTextFile } from "@sagong/base/text-file";
 import { CommandError } from "@sagong/client/session";
 import { type NamedServer, parseNamedServer } from "./named-server.ts";
@@ -31,7 +31,7 @@ const ENVIRONMENT_NAME = /^(?!kubeconfig$)[a-z\d][a-z\d-]*$/;
 
 /** The path below the project's folder. */
 export function serverListPath({ environment = "" }: Pick<ServerList, "environment">): string {
-  return join(DEPLOY_FOLDER, environment, "servers.json");
+  return join(SERVERS_FOLDER, environment, "servers.json");
 }
 
 /** The flag that a suggested command needs to reach these servers. It begins with a space. */
@@ -67,7 +67,7 @@ export async function writeServerList(project: string, list: ServerList): Promis
 
 /** Returns the folder's path. Only its owner can read it, and git ignores it. */
 export function makeDeployFolder(project: string, environment: string = ""): string {
-  const folder = join(project, DEPLOY_FOLDER);
+  const folder = join(project, SERVERS_FOLDER);
   mkdirSync(join(folder, environment), { recursive: true, mode: 0o700 });
   chmodSync(folder, 0o700);
   writeFileSync(join(folder, ".gitignore"), "*\n");

@@ -8,10 +8,10 @@ import { rewriteCommandHints } from "./typed-commands.ts";
 export const CLUSTER_FOLDER = "./.sagong";
 
 /** Folder of a project with the access to its servers. It is never part of an image or of manifests. */
-export const DEPLOY_FOLDER = ".sagong-deploy";
+export const SERVERS_FOLDER = ".sagong-deploy";
 
 /** Names of the folders with private keys. No image and no mounted copy contains them. */
-export const CREDENTIAL_FOLDERS: readonly string[] = [basename(CLUSTER_FOLDER), DEPLOY_FOLDER];
+export const CREDENTIAL_FOLDERS: readonly string[] = [basename(CLUSTER_FOLDER), SERVERS_FOLDER];
 
 /**
  * The shell command that loads the folder's environment file, relative to the current folder.

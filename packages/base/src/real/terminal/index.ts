@@ -12,7 +12,7 @@ export { askYesOrNo, canAsk } from "./ask-yes-or-no.ts";
 export {
   CLUSTER_FOLDER,
   CREDENTIAL_FOLDERS,
-  DEPLOY_FOLDER,
+  SERVERS_FOLDER,
   sourceCommand,
   stopCommandText,
 } from "./cluster-folder.ts";
@@ -45,4 +45,3 @@ export {
   withoutStyles,
 } from "./style.ts";
 export { rewriteCommandHints } from "./typed-commands.ts";
-export { waitingTitle } from "./waiting-title.ts";

@@ -41,7 +41,7 @@ function isControlled(object: KubeObject | undefined): boolean {
 }
 
 /**
- * The records of `sagong deploy` stay, so that no number is used twice. A numbered copy stays, because
+ * The records of releases stay, so that no number is used twice. A numbered copy stays, because
  * pods and later releases may use it. The next release removes what is left over.
  */
 function findReasonsOfRelease(

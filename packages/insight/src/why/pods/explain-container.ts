@@ -4,7 +4,7 @@ import type { Stored } from "@sagong/api";
 import {
   eventDetailsOf,
   HOST_PROCESS_FORBIDDEN,
-  isSentImage,
+  isNamespacedImage,
   RELEASED_BY,
 } from "@sagong/api/extensions";
 import type {
@@ -260,7 +260,7 @@ function explainImageFailure(facts: Facts, placed: LocatedContainer, told = ""):
   const isNever = container.imagePullPolicy === "Never";
   const image = container.image ?? "";
   const evidence = message ? [message] : [];
-  if (isSentImage(image)) {
+  if (isNamespacedImage(image)) {
     const { reason, help } = explainSentImage(eventDetailsOf(failure).cause);
     const text = `${VERDICTS.notStarted} ${containerDisplayName(placed)}: ${reason} ${image}`;
     return problemAnswer(nameOf("pod", pod), text, { field: `${place}.image`, evidence, help });

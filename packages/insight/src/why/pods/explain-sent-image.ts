@@ -1,5 +1,5 @@
 /** Explains why a node cannot provide an image that `sagong deploy` has sent. Pure. */
-import type { SentImageCause } from "@sagong/api/extensions";
+import type { SentImageCause } from "@sagong/addons/annotations";
 
 export interface SentImageTrouble {
   /** The name of the image follows this text. */

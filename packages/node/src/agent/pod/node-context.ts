@@ -57,10 +57,10 @@ export interface PodSources {
   /** Returns the machine's own credentials for an image. Default: none. */
   machineCredentials?(image: string): Promise<readonly RegistryCredentials[]>;
   /**
-   * Makes a sent image ready for containers, with the help of other nodes.
+   * Makes a namespaced image ready for containers, with the help of other nodes.
    * Rejects with `RuntimeError`. Default: such images are not available.
    */
-  fetchSentImage?(name: string): Promise<void>;
+  fetchNamespacedImage?(name: string): Promise<void>;
   /** Returns a token of the pod's service account, renewed before it expires. Rejects with `ApiError`. */
   accountToken(pod: Pod, projection: ServiceAccountTokenProjection): Promise<string>;
   /** Returns the CA certificates of trust bundles in PEM format. Rejects with `VolumeError`. */

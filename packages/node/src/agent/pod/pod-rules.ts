@@ -2,6 +2,7 @@
  * The rules for what Kubernetes' API cannot say about a pod. An add-on may supply them. Without one,
  * and wherever it answers with nothing, Kubernetes' rules apply.
  */
+import type { ObjectKey } from "@sagong/api";
 import type { Container, HostAlias, Pod, PodCondition } from "@sagong/api/gen/core-v1";
 import type { RuntimeImage } from "../runtime/image-service.ts";
 import type { ContainerConfig } from "../runtime/model/container-config.ts";
@@ -27,6 +28,8 @@ export interface PodRules {
   readonly conditionTypes: readonly string[];
   /** Returns why the pod is not ready, whatever its containers do. */
   whyUnready(pod: Pod, podDir: string): UnreadyCause | undefined;
+  /** Returns what a user can do about a claim whose files are missing. */
+  adviseOnMissingFiles?(claim: ObjectKey): string;
   /** Returns the user that the first word of an exec names. Throws `UpgradeError` to refuse it. */
   execUserOf(pod: Pod, firstWord: string): string | undefined;
 }

@@ -15,7 +15,7 @@ import type { ObjectClient } from "@sagong/client";
 import type { EventRecorder } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
 import type { DockerConfig } from "../../images/registry-client/credentials.ts";
-import type { SentImageSource } from "../add-ons.ts";
+import type { NamespacedImageSource } from "../add-ons.ts";
 import type { NodeDevices } from "../devices/node-devices.ts";
 import { machineCredentials } from "../pod/images/machine-credentials.ts";
 import type { PodSources } from "../pod/node-context.ts";
@@ -36,7 +36,7 @@ export interface PodReferencesParts {
   readonly events: EventRecorder;
   readonly hostProcesses: HostProcessGate;
   readonly storage: NodeStorage;
-  readonly sentImages: SentImageSource | undefined;
+  readonly namespacedImages: NamespacedImageSource | undefined;
   readonly devices: NodeDevices;
   readonly services: Informer<Service>;
   /** If undefined, the local user is assumed to have no registry logins. */
@@ -86,7 +86,7 @@ export function podReferences(namespace: string, parts: PodReferencesParts): Pod
       const read = readDockerConfig;
       return read ? machineCredentials(image, read, logger) : [];
     },
-    fetchSentImage: async (name) => parts.sentImages?.fetch(name),
+    fetchNamespacedImage: async (name) => parts.namespacedImages?.fetch(name),
     secret: (name): Promise<Secret | undefined> =>
       ifFound(client.get(SECRETS, { namespace, name }, { signal })),
     runtimeHandler: async (name) =>

@@ -138,7 +138,7 @@ export class LocalProvisioner {
       const { local } = volume.spec ?? {};
       if (!local) return volume;
       const path = ownVolumeFolder(this.#dataDir, volume) ?? local.path;
-      requireVolumeFiles(this.#dataDir, key, path);
+      requireVolumeFiles(this.#dataDir, key, path, this.#addOns?.podRules);
       return { ...volume, spec: { ...volume.spec, local: { ...local, path } } };
     }
     throw new VolumeError(`persistentvolumeclaim "${key.name}" changes too often to be bound`);

@@ -3,7 +3,7 @@
  * manifest for the platform, and downloads the missing blobs, several at a time. The name is stored
  * last, so that a name always leads to a complete image.
  */
-import { SENT_IMAGES_HOST } from "@sagong/api/extensions";
+import { NAMESPACED_IMAGES_HOST } from "@sagong/api/extensions";
 import type { Clock, Random } from "@sagong/base";
 import { type Digest, digestOf } from "../format/digest.ts";
 import {
@@ -73,10 +73,10 @@ export async function pullImage(
   surroundings: PullDependencies,
 ): Promise<PulledImage> {
   const reference = parseImageReference(name);
-  if (reference.registry === SENT_IMAGES_HOST) {
+  if (reference.registry === NAMESPACED_IMAGES_HOST) {
     throw new ImageError(
       "not-found",
-      `No registry has ${name}: \`sagong deploy\` sends such images to nodes, for containers only`,
+      `No registry has ${name}: such images are sent to nodes, for containers only`,
     );
   }
   const { settings = {}, credentials: configs = [], signal, onEvent = () => undefined } = options;

@@ -2,7 +2,7 @@
  * Makes a container's image available before the container is created, according to its pull
  * policy, and reports the same events as the kubelet (pkg/kubelet/images/image_manager.go).
  */
-import { parseSentImage, type SentImageCause } from "@sagong/api/extensions";
+import { parseNamespacedImage } from "@sagong/api/extensions";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import type { ImageService, RuntimeImage } from "../../runtime/image-service.ts";
 import { RuntimeError } from "../../runtime/runtime.ts";
@@ -16,12 +16,12 @@ import {
   type SecretCredentials,
 } from "./image-pull-secrets.ts";
 import { pullDecision, pullPolicy } from "./pull-policy.ts";
-import { isOnlySent, sentImageRefusal, sentNameOf } from "./sent-image-rules.ts";
+import { isOnlyNamespaced, namespacedImageRefusal, namespacedNameOf } from "./namespaced-images.ts";
 
 export interface EnsureImageDependencies {
   readonly images: ImageService;
   readonly puller: ImagePuller;
-  readonly sources: Pick<PodSources, "secret" | "machineCredentials" | "fetchSentImage">;
+  readonly sources: Pick<PodSources, "secret" | "machineCredentials" | "fetchNamespacedImage">;
   readonly event: PodEventSink;
   /**
    * Ids of images that the pod has already used. Its containers can restart from these images even
@@ -44,9 +44,9 @@ export async function ensureImage(
 ): Promise<RuntimeImage> {
   const { images, sources, event, granted } = dependencies;
   const { image = "" } = container;
-  const sentName = sentNameOf(image);
-  if (sentName !== undefined)
-    return ensureSentImage({ pod, container, name: sentName }, dependencies);
+  const namespacedName = namespacedNameOf(image);
+  if (namespacedName !== undefined)
+    return ensureNamespacedImage({ pod, container, name: namespacedName }, dependencies);
   const policy = pullPolicy(container);
   const present = await images.imageStatus(image).catch((error: unknown) => {
     throw reportImageError(container, "InspectFailed", { error, event });
@@ -76,10 +76,10 @@ export async function ensureImage(
 }
 
 /**
- * The pull policy does not apply to an image that was sent to a node. Its digest never
+ * The pull policy does not apply to a namespaced image. Its digest never
  * changes, no registry is asked, and its namespace decides who may use it.
  */
-async function ensureSentImage(
+async function ensureNamespacedImage(
   {
     pod,
     container,
@@ -90,13 +90,13 @@ async function ensureSentImage(
   const report = (reason: string, message: string): void =>
     event({ container, type: "Normal", reason, message });
   try {
-    const refusal = sentImageRefusal(name, pod.metadata.namespace ?? "");
-    const cause = parseSentImage(name) && ("OtherNamespace" satisfies SentImageCause);
+    const refusal = namespacedImageRefusal(name, pod.metadata.namespace ?? "");
+    const cause = parseNamespacedImage(name) && "OtherNamespace";
     if (refusal !== undefined)
       throw new RuntimeError("ErrImagePull", refusal, { details: { cause } });
     const isPresent = (await images.imageStatus(name)) !== undefined;
     if (!isPresent) report("Pulling", `Pulling image "${name}" from other nodes`);
-    await sources.fetchSentImage?.(name);
+    await sources.fetchNamespacedImage?.(name);
     const image = await images.imageStatus(name);
     if (!image) throw new RuntimeError("ErrImagePull", "The pod's runtime does not have the image");
     const message = isPresent
@@ -114,7 +114,7 @@ async function mayUseLocalImage(
   { container, findCredentials }: ImageRequest,
   { images, puller, event, granted }: EnsureImageDependencies,
 ): Promise<boolean> {
-  if (isOnlySent(present)) return false;
+  if (isOnlyNamespaced(present)) return false;
   if (granted.has(present.id)) return true;
   const request = {
     reference: container.image ?? "",

@@ -49,7 +49,7 @@ it("NodeImages removes an image of an expired release after an idle hour, althou
   images.start();
   await pass(55);
   expect(removed).toEqual([]);
-  images.noteSent(sent("sent-again"));
+  images.noteWanted(sent("sent-again"));
   present.set("renamed", imageOf("renamed", { digests: [sent("renamed"), sent("new")] }));
   await pass(15);
   expect(removed).toEqual(["expired"]);

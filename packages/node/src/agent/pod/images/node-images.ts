@@ -5,8 +5,8 @@ import { diskSpace } from "@sagong/base/real";
 import type { CollectedImages, RuntimeImage } from "../../runtime/image-service.ts";
 import type { ContainerRuntime } from "../../runtime/runtime.ts";
 import type { ImageAccess } from "./image-access.ts";
-import { isIdleSentImage, planImageGc, type TrackedImage } from "./plan-image-gc.ts";
-import { mustKeepSentImage } from "./sent-image-rules.ts";
+import { isIdleNamespacedImage, planImageGc, type TrackedImage } from "./plan-image-gc.ts";
+import { mustKeepNamespacedImage } from "./namespaced-images.ts";
 
 export interface NodeImagesDependencies {
   readonly clock: Clock;
@@ -17,7 +17,7 @@ export interface NodeImagesDependencies {
   readonly volumeImages: CollectedImages;
   /** Whether a kept release or a pod of this node needs the image with this name. */
   readonly isKept: (name: string) => Promise<boolean>;
-  /** Whether the image with this name was sent for a release that is no longer kept. */
+  /** Whether the namespaced image with this name is no longer needed. */
   readonly isExpired: (name: string) => Promise<boolean>;
   /** Default: the real disk. */
   readonly diskSpace?: typeof diskSpace;
@@ -73,8 +73,8 @@ export class NodeImages {
       });
   }
 
-  /** A deployment lists its images as kept only after it has sent all of them. */
-  noteSent(name: string): void {
+  /** An add-on may list an image as kept only some time after it has arrived. */
+  noteWanted(name: string): void {
     const usedAtMs = this.#dependencies.clock.wallMs();
     for (const [id, tracked] of this.#seen)
       if (tracked.image.digests.includes(name)) this.#seen.set(id, { ...tracked, usedAtMs });
@@ -129,7 +129,7 @@ export class NodeImages {
     const { logger, isKept, diskSpace: readDisk = diskSpace } = this.#dependencies;
     const seen: TrackedImage[] = [];
     for (const image of images) {
-      if (await mustKeepSentImage(image, isKept)) continue;
+      if (await mustKeepNamespacedImage(image, isKept)) continue;
       if (await this.#hasExpired(image, nowMs)) {
         logger.info("removing an image of an expired release", { image: image.digests[0] });
         await service.removeImage(image.id);
@@ -148,8 +148,8 @@ export class NodeImages {
 
   async #hasExpired({ id, digests }: RuntimeImage, nowMs: number): Promise<boolean> {
     for (const name of digests) if (!(await this.#dependencies.isExpired(name))) return false;
-    // The image may have been sent again during those requests.
+    // The image may have arrived again during those requests.
     const tracked = this.#seen.get(id);
-    return tracked !== undefined && isIdleSentImage(tracked, nowMs);
+    return tracked !== undefined && isIdleNamespacedImage(tracked, nowMs);
   }
 }

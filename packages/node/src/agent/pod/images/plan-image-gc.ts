@@ -4,7 +4,7 @@
  */
 import type { DiskReserve } from "@sagong/base";
 import type { RuntimeImage } from "../../runtime/image-service.ts";
-import { isOnlySent } from "./sent-image-rules.ts";
+import { isOnlyNamespaced } from "./namespaced-images.ts";
 
 export interface TrackedImage {
   readonly image: RuntimeImage;
@@ -21,13 +21,13 @@ const [BEGIN_SHARE, END_SHARE] = [0.85, 0.8];
 /** The kubelet's --minimum-image-ttl-duration: a new image is probably about to be used. */
 const AGE_MS_MIN = 120_000;
 /** Covers the time from the upload of an image to the start of its release. */
-const SENT_IDLE_MS = 3_600_000;
+const NAMESPACED_IDLE_MS = 3_600_000;
 
-export function isIdleSentImage(
+export function isIdleNamespacedImage(
   { image, firstSeenAtMs, usedAtMs }: TrackedImage,
   nowMs: number,
 ): boolean {
-  return isOnlySent(image) && nowMs - Math.max(firstSeenAtMs, usedAtMs) >= SENT_IDLE_MS;
+  return isOnlyNamespaced(image) && nowMs - Math.max(firstSeenAtMs, usedAtMs) >= NAMESPACED_IDLE_MS;
 }
 
 /**

@@ -51,11 +51,11 @@ export async function linkPersistentVolume(
 
 /** A link outlives a reboot, after which a disk may be missing. Throws `VolumeError`. */
 export function requireLinkedFiles(
-  { pod, podDir }: VolumeContext,
+  { pod, podDir, node }: VolumeContext,
   { claimName: name, link }: Pick<ClaimMount, "claimName" | "link">,
 ): void {
   const claim = { namespace: pod.metadata.namespace, name };
-  requireVolumeFiles(join(podDir, "../.."), claim, readlinkSync(link));
+  requireVolumeFiles(join(podDir, "../.."), claim, readlinkSync(link), node.rules);
 }
 
 /**

@@ -18,13 +18,19 @@ import {
 import { basename, dirname, join, resolve } from "node:path";
 import type { ObjectKey } from "@sagong/api";
 import { hasCode } from "@sagong/base";
+import type { PodRules } from "../pod-rules.ts";
 import { VolumeError } from "./volume-context.ts";
 
 /** Throws `VolumeError` if the path is the folder of one of this node's volumes, and lacks its files. */
-export function requireVolumeFiles(dataDir: string, claim: ObjectKey, path: string): void {
+export function requireVolumeFiles(
+  dataDir: string,
+  claim: ObjectKey,
+  path: string,
+  rules: PodRules | undefined,
+): void {
   if (path.startsWith(resolve(dataDir, "volumes", "pvc-")) && !checkVolumeFiles(path))
     throw new VolumeError(
-      `the files of claim "${claim.name}" are missing in "${path}": restore them, or give them up with sagong backup start-empty ${claim.name} -n ${claim.namespace}`,
+      `the files of claim "${claim.name}" are missing in "${path}": ${rules?.adviseOnMissingFiles?.(claim) ?? "restore them"}`,
       { details: { claim: claim.name, path } },
     );
 }

@@ -1,8 +1,7 @@
 /** Offers `--in` to a user of `sagong dev` whose machine cannot run images. */
 import { aborted, type Io, isInstalled, rewriteCommandHints } from "@sagong/base/terminal";
-import type { Progress } from "../run/progress.ts";
-import type { ContainerChoice } from "./choose-container.ts";
-import { ENGINES } from "./container-record.ts";
+import { type ContainerChoice, ENGINES } from "@sagong/orchestrator/in-container";
+import type { Progress } from "@sagong/orchestrator/parts";
 
 export interface ContainerOffer {
   /** The reason why this machine cannot run images; undefined if it can. */

@@ -4,38 +4,40 @@ import {
   isKeptImage,
   KEPT_IMAGES,
 } from "@sagong/addons/annotations";
-import { parseSentImage } from "@sagong/api/extensions";
+import { parseNamespacedImage } from "@sagong/api/extensions";
 import { describe, expect, it } from "vitest";
 import {
   isNamedByPod,
-  mustKeepSentImage,
-  sentImageRefusal,
-  sentNameOf,
-} from "./sent-image-rules.ts";
+  mustKeepNamespacedImage,
+  namespacedImageRefusal,
+  namespacedNameOf,
+} from "./namespaced-images.ts";
 
 const [NEW, OLD] = [`sha256:${"a".repeat(64)}`, `sha256:${"b".repeat(64)}`];
 const sent = (digest: string): string => `sagong.alt/shop/web@${digest}`;
 
-describe("sentNameOf()", () => {
+describe("namespacedNameOf()", () => {
   it.each([sent(NEW), ` docker://${sent(NEW)}`, `sagong.alt/shop/web:1@${NEW}`])(
     "recognizes the spelling %j",
-    (reference) => expect(sentNameOf(reference)).toBe(sent(NEW)),
+    (reference) => expect(namespacedNameOf(reference)).toBe(sent(NEW)),
   );
 
   it.each(["nginx", "example.com/sagong.alt/web", "No Name"])("ignores %j", (reference) =>
-    expect(sentNameOf(reference)).toBeUndefined(),
+    expect(namespacedNameOf(reference)).toBeUndefined(),
   );
 });
 
-describe("sentImageRefusal()", () => {
+describe("namespacedImageRefusal()", () => {
   it("allows only the image's namespace, and only a name with a digest", () => {
-    expect(sentImageRefusal(sent(NEW), "shop")).toBeUndefined();
-    expect(sentImageRefusal(sent(NEW), "shop-2")).toContain("Only pods of the namespace shop ");
-    expect(sentImageRefusal("sagong.alt/shop/web:latest", "shop")).toContain("incomplete");
+    expect(namespacedImageRefusal(sent(NEW), "shop")).toBeUndefined();
+    expect(namespacedImageRefusal(sent(NEW), "shop-2")).toContain(
+      "Only pods of the namespace shop ",
+    );
+    expect(namespacedImageRefusal("sagong.alt/shop/web:latest", "shop")).toContain("incomplete");
   });
 });
 
-describe("mustKeepSentImage()", () => {
+describe("mustKeepNamespacedImage()", () => {
   const listed = { [KEPT_IMAGES]: NEW };
 
   it.each([
@@ -46,9 +48,9 @@ describe("mustKeepSentImage()", () => {
     ["gives up an image of a registry", ["nginx:1"], [`nginx@${NEW}`], listed, false],
   ])("%s", async (_, tags, digests, annotations, expected) => {
     const isKept = async (name: string): Promise<boolean> =>
-      isKeptImage(parseSentImage(name)?.digest ?? "", { metadata: { annotations } });
+      isKeptImage(parseNamespacedImage(name)?.digest ?? "", { metadata: { annotations } });
     const image = { id: "id", tags, digests, sizeBytes: 1 };
-    expect(await mustKeepSentImage(image, isKept)).toBe(expected);
+    expect(await mustKeepNamespacedImage(image, isKept)).toBe(expected);
   });
 });
 

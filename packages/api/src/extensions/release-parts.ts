@@ -1,5 +1,5 @@
-/** Recognizes the objects that `sagong deploy` and Helm write for their own use. Pure. */
-import type { Secret } from "../../gen/core-v1.ts";
+/** Recognizes the objects that a release tool, Sagong's or Helm, writes for its own use. Pure. */
+import type { Secret } from "../gen/core-v1.ts";
 
 /** Label of a release's Secret. Its value is the release's number. */
 export const RELEASE = "sagong.dev/release";
