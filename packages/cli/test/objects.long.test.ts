@@ -120,6 +120,16 @@ describe("sagong apply", () => {
     expect(rest).toEqual([]);
   });
 
+  it.each(["services: {web: {image: a}}", "include: [a.yaml]"])(
+    "recognizes the Compose file %j",
+    async (text) => {
+      const { run } = await inNamespace();
+      const { code, err } = await run(applyCommand, "-f -", { stdin: text });
+      expect(code).toBe(1);
+      expect(err).toContain("apiVersion not set. This looks like a Compose file: sagong deploy -f");
+    },
+  );
+
   it.each([
     ["apply", applyCommand],
     ["plan", planCommand],

@@ -6,15 +6,18 @@ import { KvStorage } from "./kv-storage.ts";
 import { WriteBatcher } from "./write-batcher.ts";
 
 it.each([
-  ["No connection established. Last error: connect ECONNREFUSED", { retryAfterSeconds: 1 }],
+  ["No connection established. Last error: connect ECONNREFUSED", 1],
   ["The connection was closed", undefined],
 ])(
   "a write that fails with `%s` tells clients to retry only if the store never saw it",
-  async (message, details) => {
+  async (message, retryAfterSeconds) => {
     const refuse = () => Promise.reject(new RpcError(StatusCode.unavailable, message));
     const client = { txn: refuse } as Partial<EtcdClient> as EtcdClient; // A write uses nothing else.
     const created = new KvStorage(client).create("/pods/default/a", { metadata: { name: "a" } });
-    await expect(created).rejects.toMatchObject({ reason: "ServiceUnavailable", details });
+    const details = { causes: [{ reason: "StoreUnavailable", message }], retryAfterSeconds };
+    await expect(created).rejects.toEqual(
+      expect.objectContaining({ reason: "ServiceUnavailable", details }),
+    );
   },
 );
 
