@@ -1,4 +1,4 @@
-/** Watches objects, for commands that wait or keep something up to date (wait, delete, logs, dev). */
+/** Watches objects, for commands that wait or keep something up to date (wait, delete, logs). */
 import { isApiError, type ObjectKey, type Resource, type Stored } from "@sagong/api";
 import { delay } from "@sagong/base";
 import type { ListCall } from "./api-calls.ts";

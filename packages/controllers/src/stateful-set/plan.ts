@@ -8,8 +8,8 @@
  *
  * Therefore an update to a template whose pods never become ready stops after the first pod. A corrected
  * template does not continue the update: somebody must delete that pod, as Kubernetes documents it
- * ("forced rollback"). Exception: a pod with Docker's restart policy may have ended for good, so the
- * update does not wait for it.
+ * ("forced rollback"). Exception: an add-on may know that a pod has ended for good. The update then
+ * does not wait for it.
  */
 import type { Stored } from "@sagong/api";
 import type { ControllerRevision, StatefulSet, StatefulSetStatus } from "@sagong/api/gen/apps-v1";

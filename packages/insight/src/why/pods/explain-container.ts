@@ -139,9 +139,7 @@ function explainNotStarted(
   placed: LocatedContainer,
   waiting: ContainerStateWaiting,
 ): Answer {
-  const { reason = "", message: told = "" } = waiting;
-  // Removes the prefix of our own runtimes.
-  const message = told.replace(/^Cannot start container: /, "");
+  const { reason = "", message = "" } = waiting;
   const setup = explainSetup(facts, placed, [message]);
   const preceding = findPrecedingChange(facts, placed, { kind: "start", evidence: [message] });
   return problemAnswer(

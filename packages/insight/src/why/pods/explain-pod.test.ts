@@ -78,8 +78,7 @@ describe("explainPod()", () => {
 
   it("reports the start error instead of the exit status", () => {
     const error = 'exec: "ngnix": executable file not found in $PATH';
-    const message = `Cannot start container: ${error}`;
-    const last = { terminated: { exitCode: 128, reason: "StartError", message } };
+    const last = { terminated: { exitCode: 128, reason: "StartError", message: error } };
     const waiting = { state: { waiting: { reason: "CrashLoopBackOff" } }, lastState: last };
     for (const status of [waiting, { state: last }]) {
       expect(lineOf(explainGivenPod([scheduledPod({}, status), NODE])).slice(0, 2)).toEqual([

@@ -139,10 +139,7 @@ export function readsIdMappings({ name, version }: RuncVersion): boolean {
 
 /** The error of a container that cannot be started. `said` is the runtime's output. */
 export function startError(said: string): RuntimeError {
-  return new RuntimeError(
-    "RunContainerError",
-    `Cannot start container: ${extractErrorMessage(said)}`,
-  );
+  return new RuntimeError("RunContainerError", extractErrorMessage(said));
 }
 
 /**

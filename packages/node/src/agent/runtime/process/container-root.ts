@@ -28,7 +28,7 @@ export function workingDirOf(root: string, { workingDir }: ContainerConfig): str
   if (isFolder(workingDir)) return workingDir;
   throw new RuntimeError(
     "RunContainerError",
-    `Cannot start container: workingDir "${workingDir}" is neither a mounted folder nor one of this host`,
+    `workingDir "${workingDir}" is neither a mounted folder nor one of this host`,
   );
 }
 

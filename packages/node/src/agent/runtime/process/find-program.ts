@@ -9,12 +9,12 @@ interface ProgramSearch {
 }
 
 /** Throws `RuntimeError` with runc's message after `prefix` if the program does not exist. */
-export function requireProgram(program: string, search: ProgramSearch, prefix = ""): void {
+export function requireProgram(program: string, search: ProgramSearch): void {
   if (isProgram(program, search)) return;
   const where = program.includes("/")
     ? "no such file or directory"
     : "executable file not found in $PATH";
-  throw new RuntimeError("RunContainerError", `${prefix}exec: "${program}": ${where}`);
+  throw new RuntimeError("RunContainerError", `exec: "${program}": ${where}`);
 }
 
 export function isProgram(program: string, { config, workingDir }: ProgramSearch): boolean {

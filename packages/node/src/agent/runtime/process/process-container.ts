@@ -194,7 +194,7 @@ export class ProcessContainer extends LocalContainer<ProcessRecord> {
     if (processes instanceof Error || processes === undefined) {
       const message = processes?.message ?? "its shell did not start";
       await this.fail(message);
-      throw new RuntimeError("RunContainerError", `Cannot start container: ${message}`);
+      throw new RuntimeError("RunContainerError", message);
     }
     this.save({ ...processes, user: reportedUser, startedAtMs: clock.wallMs() });
     this.#pump?.release();

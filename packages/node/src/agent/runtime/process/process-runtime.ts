@@ -274,7 +274,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
   async #startProgram(container: ProcessContainer, user: ProcessUser | undefined): Promise<void> {
     const { config, root, command, environment } = container;
     const workingDir = workingDirOf(root, config);
-    requireProgram(command[0] ?? "", { config, workingDir }, "Cannot start container: ");
+    requireProgram(command[0] ?? "", { config, workingDir });
     const isOnTerminal = config.tty === true && supportsTerminals();
     const program = withRestoredVariables(environment, command);
     const { SHELL: shell } = environment;
