@@ -49,7 +49,7 @@ it("accepts plain keys beyond the heap's limit, and deletes them only in parts",
   await expect(client.txn({ success: [deletion] })).rejects.toThrow(refusal);
   expect(await countKeys(client)).toBe(txns * PUTS_PER_TXN);
 
-  await deleteRange(client, { ...ALL_KEYS, rangeEnd: encodeUtf8("k2") });
+  await client.deleteRange({ ...ALL_KEYS, rangeEnd: encodeUtf8("k2") }, { timeoutMs: LIMIT_MS });
   await deleteAll(client);
   expect(await countKeys(client)).toBe(0);
   expect(members[0]?.output).not.toContain("no space");
@@ -159,15 +159,9 @@ async function countKeys(client: EtcdClient): Promise<number> {
 }
 
 async function deleteAll(client: EtcdClient): Promise<void> {
-  const { header } = await deleteRange(client, ALL_KEYS);
+  const { header } = await client.deleteRange(ALL_KEYS, { timeoutMs: LIMIT_MS });
   await client.compact(
     { revision: header?.revision ?? 0, physical: true },
     { timeoutMs: LIMIT_MS },
   );
-}
-
-/** On a busy machine, a deletion of 10 MB of keys can outlast the store's request timeout. */
-function deleteRange(client: EtcdClient, range: typeof ALL_KEYS) {
-  const options = { timeoutMs: LIMIT_MS };
-  return retryUntil("the keys are deleted", LIMIT_MS, () => client.deleteRange(range, options));
 }
