@@ -7,7 +7,7 @@ import { prepare, root } from "../lib/prepare.mjs";
 
 const HELP = `npm run verify -- record-release COMMIT
 
-  Records the exports, types, commands, flags, ports, routes, MCP tools and exit codes of a release in
+  Records the exports, types, ports, routes, MCP tools and exit codes of a release in
   test/package/compatibility/released. It starts that release at the default ports. Needs Linux.
   First add the commit to scripts/lib/install-release.mjs and test/support/tools.ts, and run
   \`npm run tools\`.`;
@@ -17,7 +17,6 @@ prepare();
 // Imported after the installation, which links the packages.
 const { RELEASES } = await import("../../test/support/tools.ts");
 const { clusterFacts } = await import("../../test/package/compatibility/cluster-facts.ts");
-const { commandFacts } = await import("../../test/package/compatibility/command-facts.ts");
 const { readTypes } = await import("../../test/package/compatibility/read-types.ts");
 const { writeRecord } = await import("../../test/package/compatibility/records.ts");
 const { versionAt } = await import("../../test/package/compatibility/versions.ts");
@@ -32,9 +31,8 @@ const sources = mkdtempSync(`${root}node_modules/.release-`);
 try {
   unpackCommit(commit, sources);
   const types = readTypes(sources);
-  const commands = await commandFacts(version);
   const cluster = await clusterFacts(version);
-  writeRecord(commit, { types, commands: new Map(commands), cluster: new Map(cluster) });
+  writeRecord(commit, { types, cluster: new Map(cluster) });
 } finally {
   rmSync(sources, { recursive: true });
 }

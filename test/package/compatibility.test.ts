@@ -1,5 +1,6 @@
 /** Programs that were written for the last release keep working: its recorded interface is still there. */
-import { realpathSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { readFileSync, realpathSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { clusterFacts } from "./compatibility/cluster-facts.ts";
 import { commandFacts } from "./compatibility/command-facts.ts";
@@ -11,10 +12,13 @@ import { readRecord } from "./compatibility/records.ts";
 import type { TypeGraph } from "./compatibility/type-graph.ts";
 import { versionOfClone } from "./compatibility/versions.ts";
 import { repositoryRoot } from "../support/repository-root.ts";
-import { LAST_RELEASE } from "../support/tools.ts";
+import { SAGONG } from "../support/sagong-program.ts";
+import { findRelease, LAST_RELEASE } from "../support/tools.ts";
 
 const CLONE = await versionOfClone();
 const RECORD = readRecord(LAST_RELEASE);
+const RELEASE = findRelease(LAST_RELEASE) ?? "";
+const COMMANDS_PAGE = "docs/reference/commands.md";
 
 describe("exports and types", () => {
   let now: TypeGraph;
@@ -25,14 +29,29 @@ describe("exports and types", () => {
   });
 });
 
-describe("commands and flags", () => {
-  let now: Facts;
-  beforeAll(async () => void (now = new Map(await commandFacts(CLONE))));
+// `npm run all` checks that the page has the current help texts.
+describe.skipIf(RELEASE === "")("commands and flags", () => {
+  let released: Facts;
+  beforeAll(async () => {
+    const show = ["-C", repositoryRoot(), "show", `${LAST_RELEASE}:${COMMANDS_PAGE}`];
+    released = await commandFacts(execFileSync("git", show, { encoding: "utf8" }), RELEASE);
+  });
 
-  it("are kept", () => {
-    expect(findBrokenFacts(RECORD.commands, now).toSorted()).toEqual(
+  it("are kept", async () => {
+    const page = readFileSync(`${repositoryRoot()}/${COMMANDS_PAGE}`, "utf8");
+    expect(findBrokenFacts(released, await commandFacts(page, SAGONG)).toSorted()).toEqual(
       correctionsFor("commands").toSorted(),
     );
+  });
+
+  it.each([
+    "sagong mcp --allow-changes",
+    "sagong start --in podman",
+    "sagong dev --in docker",
+    "sagong start --experimental-transport grpc-js",
+    "sagong store --experimental-guarded-prefix",
+  ])("include the experimental %s", (subject) => {
+    expect(released.get(subject)).toBeDefined();
   });
 });
 
@@ -52,17 +71,12 @@ it("detects a fact that is gone", () => {
 });
 
 it.each([
-  "sagong mcp --allow-changes",
   "mcp logs argument tailLines default",
   "mcp plan(manifests) .planId",
-  "sagong start --in podman",
-  "sagong dev --in docker",
-  "sagong start --experimental-transport grpc-js",
-  "sagong store --experimental-guarded-prefix",
   "--runtime-config=api/all=true /apis/resource.k8s.io/v1alpha3/devicetaintrules",
   "--runtime-config=api/all=true /apis/resource.k8s.io/v1beta2/resourceclaims",
 ])("the record has the experimental %s", (subject) => {
-  expect(RECORD.commands.get(subject) ?? RECORD.cluster.get(subject)).toBeDefined();
+  expect(RECORD.cluster.get(subject)).toBeDefined();
 });
 
 function correctionsFor(part: string): readonly string[] {

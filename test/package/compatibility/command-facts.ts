@@ -1,33 +1,41 @@
-/** Reads the commands and flags of a version from its help texts. */
+/** Reads the commands and flags of a version from its help texts, as docs/reference/commands.md has them. */
 import { parseDurationMs } from "@sagong/base";
-import type { Fact } from "./facts.ts";
-import type { Version } from "./versions.ts";
+import { run } from "../../support/tools.ts";
+import type { Fact, Facts } from "./facts.ts";
 
+const SECTION = /^#{3,4} (sagong .*)\n\n```text\n([^]*?)^```$/gm;
+const CLUSTER_FLAGS = /^## Cluster flags\n[^]*?^```text\n([^]*?)^```$/m;
 /** A line of a list of commands: names and aliases, and then the description. */
 const COMMAND_LINE = /^ {2}([a-z][-\w]*(?:(?: |, |\|)[a-z][-\w]*)*)(?: [<[]\S+)* {2,}\S/gm;
 const FLAG_LINE = /^ {2,6}(?:(-\w), )?(--[\w-]+)(?: (<\S+>|\[\S+\]|'.*'$))?(.*(?:\n {8,}.*)*)/gm;
 
-export async function commandFacts(version: Version): Promise<readonly Fact[]> {
-  const facts: Fact[] = [];
-  const visit = async (words: readonly string[], parentText: string): Promise<void> => {
-    const { code, stdout: text } = await version.type([...words, "--help"]);
-    // If the help text equals the parent command's help, the word is not a command.
-    if (code !== 0 || text === parentText) return;
-    const command = ["sagong", ...words].join(" ");
-    facts.push([command, "command"], ...flagFacts(command, text));
-    for (const name of subcommands(text, words.length === 0))
-      await visit([...words, ...name], text);
-  };
-  await visit([], "");
-  return facts;
+/** The page lacks the flags of the store, and the folders that root gets by default. */
+const ASKED_COMMANDS = ["store", "image ls", "registry"];
+
+/** `program` is the file `bin/sagong.mjs` of the page's version. */
+export async function commandFacts(page: string, program: string): Promise<Facts> {
+  const [, clusterFlags = ""] = CLUSTER_FLAGS.exec(page) ?? [];
+  const helps = new Map<string, string>();
+  for (const [, command = "", help = ""] of page.matchAll(SECTION))
+    helps.set(command, help.replace("  (cluster flags)\n", clusterFlags));
+  for (const command of ASKED_COMMANDS) {
+    const { stdout } = await run(process.execPath, [program, ...command.split(" "), "--help"]);
+    helps.set(`sagong ${command}`, stdout);
+  }
+  return new Map(
+    [...helps].flatMap(([command, help]): Fact[] => [
+      [command, "command"],
+      ...subcommands(help).map((name): Fact => [`${command} ${name}`, "command"]),
+      ...flagFacts(command, help),
+    ]),
+  );
 }
 
-function subcommands(text: string, isTop: boolean): readonly (readonly string[])[] {
-  const list = isTop ? text : (/^Commands:\n(?: .*\n)*/m.exec(text)?.[0] ?? "");
+function subcommands(help: string): readonly string[] {
+  const [list = ""] = /^Commands:\n(?: .*\n)*/m.exec(help) ?? [];
   return [...list.matchAll(COMMAND_LINE)]
     .flatMap(([, names = ""]) => names.split(/, |\|/))
-    .filter((name) => name !== "help")
-    .map((name) => name.split(" "));
+    .filter((name) => name !== "help");
 }
 
 function flagFacts(command: string, help: string): readonly Fact[] {
@@ -50,10 +58,10 @@ function flagFacts(command: string, help: string): readonly Fact[] {
   });
 }
 
-/** 9b27a4f2 prints lists in brackets, and durations in milliseconds. A list may grow at its end. */
+/** A list may grow at its end. */
 function defaultFacts(flag: string, text: string, isDuration: boolean): readonly Fact[] {
-  const items = text.replace(/^\[(.*)\]$/, "$1").split(",");
-  return items
+  return text
+    .split(",")
     .filter((item) => item !== "" && item !== "false")
     .map((item, at) => [
       `${flag} default${at === 0 ? "" : ` ${at + 1}`}`,

@@ -90,10 +90,8 @@ export async function exitFacts(version: Version, cluster: LocalCluster): Promis
   const facts: Fact[] = [];
   for (const line of LINES.trim().split(/\n\s*/)) {
     const words = line.split(" ").map((word) => (word in FILES ? `${dataDir}/${word}` : word));
-    const { code, stdout, stderr } = await version.type(words, env);
+    const { code, stdout } = await version.type(words, env);
     const isJson = / -[ow] json$/.test(line);
-    // This version does not have the flag yet.
-    if (/unknown option/.test(stderr) && !line.includes("no-such")) continue;
     facts.push([`$ sagong ${line}`, `exit code ${code}`]);
     if (isJson && stdout !== "") facts.push(...jsonFacts(`$ sagong ${line}`, stdout));
   }

@@ -8,8 +8,6 @@ const MANIFEST = "{apiVersion: v1, kind: ConfigMap, metadata: {name: kept}, data
 
 /** Uses the objects that `exitFacts()` has left in the cluster. */
 export async function mcpFacts(version: Version, cluster: LocalCluster): Promise<readonly Fact[]> {
-  // Version 0.1.0 does not have the command.
-  if ((await version.type(["mcp", "--help"])).code !== 0) return [];
   const agent = await connectAgent(["--allow-changes", `--kubeconfig=${cluster.kubeconfig}`], {
     command: [process.execPath, version.program],
     cwd: process.cwd(),

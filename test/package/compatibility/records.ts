@@ -6,7 +6,6 @@ import type { TypeGraph } from "./type-graph.ts";
 
 export interface ReleaseRecord {
   readonly types: TypeGraph;
-  readonly commands: Facts;
   readonly cluster: Facts;
 }
 
@@ -14,15 +13,13 @@ export function readRecord(commit: string): ReleaseRecord {
   const read = (name: string): string => readFileSync(pathOf(commit, name), "utf8");
   return {
     types: JSON.parse(read("types.json")),
-    commands: parseFacts(read("commands.txt")),
     cluster: parseFacts(read("cluster.txt")),
   };
 }
 
-export function writeRecord(commit: string, { types, commands, cluster }: ReleaseRecord): void {
+export function writeRecord(commit: string, { types, cluster }: ReleaseRecord): void {
   const parts = `"exports": ${linesOf(types.exports)},\n"shapes": ${linesOf(types.shapes)}`;
   writeFileSync(pathOf(commit, "types.json"), `{\n${parts}\n}\n`);
-  writeFileSync(pathOf(commit, "commands.txt"), factsText(commands));
   writeFileSync(pathOf(commit, "cluster.txt"), factsText(cluster));
 }
 
