@@ -1,7 +1,7 @@
 /** The main program of `npm run fuzz`. Exit codes: 0 no finding, 1 findings, 2 it could not run. */
 import { randomInt } from "node:crypto";
-import { parseArgs } from "node:util";
 import { errorText } from "@sagong/base";
+import { readCommandLine } from "../../scripts/lib/command-line.mjs";
 import { SHORT_CASES } from "./all-targets.ts";
 import { findingText, HEADING, resultRow } from "./report.ts";
 import { type Finding, runTarget, targetModule } from "./run-target.ts";
@@ -18,33 +18,22 @@ const HELP = `npm run fuzz -- [flags] [TARGET …]
   --seed N     seed of the first case; each further case has the next one (default: random)`;
 
 async function main(): Promise<number> {
-  const { values, positionals } = parseArgs({
-    allowPositionals: true,
-    options: {
-      minutes: { type: "string" },
-      cases: { type: "string" },
-      seed: { type: "string" },
-      help: { type: "boolean", short: "h", default: false },
+  const { flags, words } = readCommandLine(
+    HELP,
+    {
+      minutes: { type: "number" },
+      cases: { type: "whole" },
+      seed: { type: "whole", min: 0, default: randomInt(2 ** 40) },
     },
-  });
-  if (values.help) {
-    console.log(HELP);
-    return 0;
-  }
-  const unknown = positionals.find((name) => !NAMES.includes(name));
+    { mayHaveWords: true },
+  );
+  const unknown = words.find((name) => !NAMES.includes(name));
   if (unknown)
     throw new Error(`there is no target ${unknown}, expected one of ${NAMES.join(", ")}`);
-  const number = (flag: "minutes" | "cases" | "seed"): number | undefined => {
-    const [text, isWhole] = [values[flag], flag !== "minutes"];
-    if (text === undefined) return undefined;
-    if ((isWhole ? /^\d{1,15}$/ : /^\d*\.?\d+$/).test(text)) return Number(text);
-    throw new Error(`--${flag} is ${text}, expected a ${isWhole ? "whole " : ""}number from 0`);
-  };
-  const [seed, cases] = [number("seed") ?? randomInt(2 ** 40), number("cases")];
-  const minutes = number("minutes") ?? (cases === undefined ? 1 : undefined);
+  const { seed, cases, minutes = cases === undefined ? 1 : undefined } = flags;
   console.log(`Cases from seed ${seed}\n${HEADING}`);
   let findings = 0;
-  for (const name of positionals.length > 0 ? positionals : NAMES) {
+  for (const name of words.length > 0 ? words : NAMES) {
     const onFinding = (finding: Finding): void => console.log(findingText(name, finding));
     const options = { seed, cases, minutes, isLong: true, onFinding };
     const result = await runTarget(targetModule(name), options);

@@ -3,7 +3,7 @@
  * found, 2 the comparison could not run.
  */
 import { errorText } from "@sagong/base";
-import { parseArgs } from "node:util";
+import { readCommandLine } from "../../../scripts/lib/command-line.mjs";
 import { findTool } from "../../support/tools.ts";
 import { type CompareOptions, compareServers, type Totals } from "./compare.ts";
 import { type ServerPair, startPair } from "./pair.ts";
@@ -29,50 +29,33 @@ const HELP = `npm run verify -- compare-etcd [flags]
   --mutant NAME      put a known mistake into our store, which the comparison must find`;
 
 async function main(): Promise<number> {
-  const { values } = parseArgs({
-    options: {
-      calls: { type: "string" },
-      programs: { type: "string" },
-      "rebuild-every": { type: "string" },
-      seed: { type: "string" },
-      path: { type: "string" },
-      shorten: { type: "string" },
-      pairs: { type: "string" },
-      etcd: { type: "string" },
-      mutant: { type: "string" },
-      help: { type: "boolean", short: "h", default: false },
-    },
+  const { flags } = readCommandLine(HELP, {
+    calls: { type: "whole" },
+    programs: { type: "whole" },
+    "rebuild-every": { type: "whole", min: 0, default: 20 },
+    seed: { type: "whole", min: 0, default: Date.now() % 1_000_000 },
+    path: { type: "whole", min: 0 },
+    shorten: { type: "whole", min: 0, default: 120 },
+    pairs: { type: "whole", default: 4 },
+    etcd: { type: "string" },
+    mutant: { type: "string" },
   });
-  if (values.help) {
-    console.log(HELP);
-    return 0;
-  }
-  const parseIntegerFlag = (
-    flag: Exclude<keyof typeof values, "help">,
-    min: number,
-  ): number | undefined => {
-    const text = values[flag];
-    if (text === undefined) return undefined;
-    if (Number.isSafeInteger(Number(text)) && Number(text) >= min) return Number(text);
-    throw new Error(`--${flag} is ${text}, expected a whole number from ${min}`);
-  };
-  const [calls, first] = [parseIntegerFlag("calls", 1), parseIntegerFlag("path", 0)];
-  const programs =
-    parseIntegerFlag("programs", 1) ?? (calls === undefined ? PROGRAMS_DEFAULT : undefined);
+  const { calls, path: first } = flags;
+  const programs = flags.programs ?? (calls === undefined ? PROGRAMS_DEFAULT : undefined);
   const choice: CompareOptions = {
-    seed: parseIntegerFlag("seed", 0) ?? Date.now() % 1_000_000,
-    rebuildEvery: parseIntegerFlag("rebuild-every", 0) ?? 20,
+    seed: flags.seed,
+    rebuildEvery: flags["rebuild-every"],
     first,
     programs: first === undefined ? programs : 1,
     calls,
-    shorteningMs: 1000 * (parseIntegerFlag("shorten", 0) ?? 120),
+    shorteningMs: 1000 * flags.shorten,
   };
-  const count = first === undefined ? (parseIntegerFlag("pairs", 1) ?? 4) : 1;
-  const etcd = values.etcd ?? findTool("etcd");
+  const count = first === undefined ? flags.pairs : 1;
+  const etcd = flags.etcd ?? findTool("etcd");
   if (etcd === undefined) return 2;
   const pairs: ServerPair[] = [];
   try {
-    while (pairs.length < count) pairs.push(await startPair(etcd, values.mutant));
+    while (pairs.length < count) pairs.push(await startPair(etcd, flags.mutant));
     return await compare(pairs, choice);
   } finally {
     await Promise.all(pairs.map((pair) => pair.stop()));

@@ -5,10 +5,10 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
 import { encodeUtf8 } from "@sagong/base";
 import { KvService, PutRequest } from "@sagong/kv/testing";
 import { createChannel } from "@sagong/rpc";
+import { readCommandLine } from "../../../scripts/lib/command-line.mjs";
 import { storeCluster, type StoreProcess } from "../../support/store-process.ts";
 import { sendBadRequests, sendBadJsonRequests } from "./ask-badly.ts";
 import { describePort } from "./described-methods.ts";
@@ -28,31 +28,13 @@ const PUTS = 200;
 const MESSAGES_OF_METHOD = 20;
 
 async function main(): Promise<number> {
-  const number = (usual: string) => ({ type: "string", default: usual }) as const;
-  const { values } = parseArgs({
-    options: {
-      idle: number("10000"),
-      "half-open": number("1000"),
-      frames: number("1000000"),
-      seeds: number("10"),
-      help: { type: "boolean", short: "h", default: false },
-    },
+  const { flags } = readCommandLine(HELP, {
+    idle: { type: "whole", min: 0, default: 10_000 },
+    "half-open": { type: "whole", min: 0, default: 1_000 },
+    frames: { type: "whole", min: 0, default: 1_000_000 },
+    seeds: { type: "whole", min: 0, default: 10 },
   });
-  if (values.help) {
-    console.log(HELP);
-    return 0;
-  }
-  const count = (flag: "idle" | "half-open" | "frames" | "seeds"): number => {
-    const value = Number(values[flag]);
-    if (Number.isSafeInteger(value) && value >= 0) return value;
-    throw new Error(`--${flag} is ${values[flag]}, expected a whole number from 0`);
-  };
-  const wanted = {
-    idle: count("idle"),
-    halfOpen: count("half-open"),
-    frames: count("frames"),
-    seeds: count("seeds"),
-  };
+  const wanted = { ...flags, halfOpen: flags["half-open"] };
   const dir = mkdtempSync(join(tmpdir(), "sagong-stress-port-"));
   const [member] = await storeCluster(dir, { count: 1 });
   if (!member) throw new Error("no member");
