@@ -10,7 +10,6 @@ await runNamedScript("bench", {
   limits: "whether one large or costly request can hold up the API server",
   scale: "a whole cluster with 5,000 simulated nodes and 150,000 pods (Linux)",
   start: "the time from nothing to a running pod, and the idle memory",
-  envtest: "the start of the programs of `sagong envtest`, beside etcd and kube-apiserver (Linux)",
   network: "the cost of services and ingresses, and of endpoints that change (Linux, root)",
   answers: "the CPU time of `why` and `plan` with 10,000 pods",
 });

@@ -12,8 +12,7 @@ import { prepare } from "../lib/prepare.mjs";
 
 const HELP = `npm run bench -- api [flags]
 
-  --only LOAD…    idle, create, guard, watched, get, list, watch, small; comma-separated
-                  (default: all)
+  --only LOAD…    idle, create, get, list, watch, small; comma-separated (default: all)
   --pods N        number of pods to create, read and list (default 10000)
   --objects N     number of small objects in the load "small" (default 150000)
   --warm-up N     number of pods to create before the measurement, while V8 compiles (default 20000)
@@ -31,7 +30,7 @@ const HELP = `npm run bench -- api [flags]
   --no-build      use the existing build`;
 
 const { flags } = readCommandLine(HELP, {
-  only: { type: "string", default: "idle,create,guard,watched,get,list,watch,small" },
+  only: { type: "string", default: "idle,create,get,list,watch,small" },
   pods: { type: "whole", default: 10_000 },
   objects: { type: "whole", default: 150_000 },
   "warm-up": { type: "whole", default: 20_000, min: 0 },
@@ -61,8 +60,6 @@ if (flags["kube-apiserver"] !== undefined) {
 const { BenchmarkServer } = await import("./api/api-server.mjs");
 const { ApiClient } = await import("./api/api-client.mjs");
 const loads = await import("./api/api-loads.mjs");
-const { measureWatchedRequests } = await import("./api/watched-requests.mjs");
-const { measureGuardedCreates } = await import("./api/guarded-creates.mjs");
 
 const CONNECTIONS = 4;
 const IDLE_MS = 5_000;
@@ -100,14 +97,6 @@ try {
     if (warm.count > 0) await loads.measureCreates(bench, warm);
     const row = await loads.measureCreates(bench, { namespace: "default", count: pods });
     if (chosen.has("create")) printRow(row);
-  }
-  if (chosen.has("guard")) {
-    const load = { count: Math.min(pods, 1_500), rounds: 5 };
-    for (const row of await measureGuardedCreates(bench, load)) printRow(row);
-  }
-  if (chosen.has("watched")) {
-    const load = { count: Math.min(pods, 500), rounds: 40 };
-    for (const row of await measureWatchedRequests({ ...bench, folder }, load)) printRow(row);
   }
   if (chosen.has("get")) {
     await loads.measureGets(bench, { pods, count: WARM_UP_GETS });

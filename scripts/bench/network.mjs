@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * `npm run bench -- network`: measures the cost of services and ingresses, also with many services.
+ * `npm run bench -- network`: measures the cost of services and ingresses.
  * With `--churn` it checks whether connections are lost while endpoints come and go. Everything
  * runs in a temporary network namespace.
  */
@@ -16,19 +16,15 @@ const HELP = `npm run bench -- network [flags]
 
   Needs Linux and root. Also measures haproxy and nginx if they are installed.
 
-  --only PART…     speed, scale, tunnels (needs WireGuard); comma-separated (default: speed,scale)
+  --only PART…     speed, tunnels (needs WireGuard); comma-separated (default: speed)
   --requests N     number of requests for each measured way (default 50000)
-  --services N     number of services of a proxy (default 10000)
-  --endpoints N    number of endpoints per service, at most 16 (default 10)
   --churn          only check connections while endpoints come and go
   --seconds N      duration of --churn for each proxy (default 300)
   --no-build       use the existing build`;
 
 const { flags } = readCommandLine(HELP, {
-  only: { type: "string", default: "speed,scale" },
+  only: { type: "string", default: "speed" },
   requests: { type: "whole", default: 50_000 },
-  services: { type: "whole", default: 10_000 },
-  endpoints: { type: "whole", default: 10 },
   churn: { type: "boolean" },
   seconds: { type: "number", default: 300 },
   "no-build": { type: "boolean" },
@@ -66,7 +62,6 @@ if (process.env[INSIDE] !== "inside") {
 // Imported after the installation, which links the packages.
 const { MODES, NetworkBench } = await import("./network/network-bench.mjs");
 const { measureChurn: churn } = await import("./network/churn.mjs");
-const { createServices: fill, measureScale } = await import("./network/scale.mjs");
 const { measureSpeed } = await import("./network/speed.mjs");
 const { measureTunnels } = await import("./network/tunnels.mjs");
 
@@ -95,17 +90,6 @@ try {
         console.log(
           `${name.padEnd(24)} ${perSecond.toFixed(0).padStart(7)} a second  ${latency}${cpu}${share}`,
         );
-      }
-    }
-    if (chosen.has("scale")) {
-      const { services, endpoints } = flags;
-      await fill(bench, { services, endpoints });
-      for (const mode of MODES) {
-        const result = await measureScale(bench, mode);
-        console.log(`${services} services of ${endpoints} endpoints, ${mode}
-  all there after     ${ms(result.readyMs)}, ${ms(result.startCpuMs)} of CPU
-  one change          p50 ${ms(result.changeP50Ms)}, longest ${ms(result.changeMaxMs)}, ${ms(result.changeCpuMs)} of CPU
-  memory              ${(result.memoryBytes / 1e6).toFixed(0)} MB`);
       }
     }
   }

@@ -15,11 +15,7 @@ import { prepare } from "../lib/prepare.mjs";
 import { runInNamespaces } from "../lib/run-in-namespaces.mjs";
 
 const flags = readFlagsOrExit();
-if (flags.action === "help") {
-  console.log(HELP);
-  process.exit(0);
-}
-if (flags.build) prepare();
+if (!flags["no-build"]) prepare();
 // Imported after the installation, which links the packages.
 const { ALL_LOADS, chooseLoads } = await import("./store/loads/all-loads.mjs");
 const { Bench } = await import("./store/run-suites.mjs");
@@ -28,7 +24,7 @@ const { machineFacts } = await import("./shared/machine.mjs");
 const { readRecord, recordText, reportText } = await import("./store/report.mjs");
 const { chartSvg } = await import("./store/chart.mjs");
 
-if (flags.action === "list") {
+if (flags.list) {
   for (const { name, title } of ALL_LOADS) console.log(`${name.padEnd(36)}${title}`);
   process.exit(0);
 }
@@ -50,7 +46,7 @@ if (loads.some(({ conditions }) => conditions) && !(process.pid === 1 && process
   process.exit(await runInNamespaces([...process.argv.slice(1), "--no-build"]));
 }
 const kinds = selectedStoreKinds();
-const dataDir = flags.dataDir ?? tmpdir();
+const dataDir = flags["data-dir"] ?? tmpdir();
 mkdirSync(dataDir, { recursive: true });
 const folder = mkdtempSync(`${dataDir}/sagong-bench-`);
 const bench = new Bench(flags, kinds, folder);
@@ -93,7 +89,10 @@ function show(record) {
 
 function readFlagsOrExit() {
   try {
-    return readFlags(process.argv.slice(2));
+    const read = readFlags(process.argv.slice(2));
+    if (read !== "help") return read;
+    console.log(HELP);
+    process.exit(0);
   } catch (error) {
     return exitWithError(`${error instanceof Error ? error.message : String(error)} (see --help)`);
   }

@@ -16,7 +16,7 @@ import { BenchmarkServer } from "../api/api-server.mjs";
 /** @typedef {"nftables" | "userspace"} Mode */
 
 export const MODES = /** @type {const} */ (["nftables", "userspace"]);
-export const NODE_NAME = "bench";
+const NODE_NAME = "bench";
 const NAMESPACE = "default";
 const LIMIT_MS = 300_000;
 const POLL_MS = 5;

@@ -74,12 +74,12 @@ function singleLoadRows(kind, title) {
   ];
 }
 
-/** Records of earlier releases lack these figures. @param {"gets" | "lists"} kind @param {string} unit @returns {Row[]} */
+/** @param {"gets" | "lists"} kind @param {string} unit @returns {Row[]} */
 function costRows(kind, unit) {
   return [
-    [`  CPU time of all threads per ${unit}`, "µs", ({ load }) => load.alone[kind]?.cpuMicros],
-    [`  read by system calls per ${unit}`, "bytes", ({ load }) => load.alone[kind]?.readBytes],
-    [`  read from the disk per ${unit}`, "bytes", ({ load }) => load.alone[kind]?.diskBytes],
+    [`  CPU time of all threads per ${unit}`, "µs", ({ load }) => load.alone[kind].cpuMicros],
+    [`  read by system calls per ${unit}`, "bytes", ({ load }) => load.alone[kind].readBytes],
+    [`  read from the disk per ${unit}`, "bytes", ({ load }) => load.alone[kind].diskBytes],
   ];
 }
 

@@ -5,12 +5,10 @@ import { readFlags } from "./flags.mjs";
 describe("readFlags()", () => {
   it("measures clusters of 1 and 3 in three rounds by default", () => {
     expect(readFlags([])).toMatchObject({
-      action: "measure",
       members: [1, 3],
       rounds: 3,
       keys: 1_000_000,
       only: [],
-      stalls: false,
       product: undefined,
       etcd: "etcd",
     });
@@ -27,23 +25,21 @@ describe("readFlags()", () => {
 
   it("--only accepts following words, commas, and repetition", () => {
     const only = ["put@1", "put@100", "range linearizable@100", "txn"];
-    expect(readFlags(["--only", "put@1", "put@100", "range linearizable@100,txn"]).only).toEqual(
+    expect(readFlags(["--only", "put@1", "put@100", "range linearizable@100,txn"])).toMatchObject({
       only,
-    );
-    expect(readFlags(["--only=put@1,put@100", "--rounds", "2", "--only", "txn"]).only).toEqual([
-      "put@1",
-      "put@100",
-      "txn",
-    ]);
+    });
+    expect(readFlags(["--only=put@1,put@100", "--rounds", "2", "--only", "txn"])).toMatchObject({
+      only: ["put@1", "put@100", "txn"],
+    });
   });
 
   it.each([
-    [["--members", "2"], "--members 2: expected 1, 3 or 5"],
-    [["--members", ","], "--members ,: expected 1, 3 or 5"],
-    [["--rounds", "0"], "--rounds 0: expected a whole number above 0"],
-    [["--warm-up", "x"], "--warm-up x: expected a whole number above 0"],
-    [["--seconds", "1.5"], "--seconds 1.5: expected a whole number above 0"],
-    [["--product", "zookeeper"], "--product zookeeper: expected sagong or etcd"],
+    [["--members", "2"], "--members=2: expected 1, 3 or 5"],
+    [["--members", ","], "--members=,: expected whole numbers"],
+    [["--rounds", "0"], "--rounds=0: expected a whole number from 1"],
+    [["--warm-up", "x"], "--warm-up=x: expected a whole number from 1"],
+    [["--seconds", "1.5"], "--seconds=1.5: expected a whole number from 1"],
+    [["--product", "zookeeper"], "--product=zookeeper: expected sagong or etcd"],
     [["--fast"], "--fast"],
     [["put@1"], "put@1"],
   ])("refuses %j", (args, text) => {

@@ -93,7 +93,7 @@ export class Bench {
         const { createSlowPlaces } = await import("../shared/slow-places.mjs");
         this.#slowPlaces = createSlowPlaces(conditions, { members, folder });
       }
-      for (const kind of this.#kinds) await this.#start(kind, { members, suite, folder });
+      for (const kind of this.#kinds) await this.#start(kind, { members, folder });
       for (const load of loads) {
         await this.#runOrRecordFailure(`${load.name}, ${members} members`, () =>
           this.#load(load, members),
@@ -166,15 +166,15 @@ export class Bench {
 
   /**
    * @param {import("../shared/clusters.mjs").Kind} kind
-   * @param {{ members: number, suite: string, folder: string }} options
+   * @param {{ members: number, folder: string }} options
    */
-  async #start(kind, { members, suite, folder }) {
+  async #start(kind, { members, folder }) {
     const { profile, before, etcd } = this.#flags;
     const places = this.#slowPlaces?.places;
     printLine(`starting ${members === 1 ? "a member" : `${members} members`} of ${kind}`);
     const cluster = new Cluster(kind, {
       folder,
-      flags: SUITE_FLAGS[suite === "stalls" ? suite : places ? "conditions" : "standard"],
+      flags: SUITE_FLAGS[places ? "conditions" : "standard"],
       places,
       ports: await freePorts(2 * members),
       etcd,

@@ -5,10 +5,8 @@ import { CONDITION_LOADS } from "./condition-loads.mjs";
 import { GENERATOR_CHECKS } from "./generator-checks.mjs";
 import { FAILOVER_LOADS } from "./failover-loads.mjs";
 import { FILLED_LOADS } from "./filled-loads.mjs";
-import { FLOOD_LOADS } from "./flood-loads.mjs";
 import { H2LOAD_LOADS } from "./h2load-loads.mjs";
 import { LARGE_LOADS } from "./large-loads.mjs";
-import { STALL_LOADS } from "./stall-loads.mjs";
 import { WATCH_LOADS } from "./watch-loads.mjs";
 
 /** @typedef {import("./load.mjs").Load} Load */
@@ -22,25 +20,21 @@ export const ALL_LOADS = [
   ...LARGE_LOADS,
   ...CONDITION_LOADS,
   ...FILLED_LOADS,
-  ...STALL_LOADS,
-  ...FLOOD_LOADS,
   ...GENERATOR_CHECKS,
 ];
 
 /**
  * The loads that the flags select. Throws if a word matches no load.
  * @param {readonly Load[]} offered
- * @param {{ only: readonly string[], stalls: boolean, checkGenerator: boolean }} flags
+ * @param {{ only: readonly string[], checkGenerator: boolean }} flags
  */
-export function chooseLoads(offered, { only, stalls, checkGenerator }) {
+export function chooseLoads(offered, { only, checkGenerator }) {
   if (checkGenerator) return GENERATOR_CHECKS;
   // These loads need root and much time, so a word such as "put" does not select them.
   const all = offered.filter(
     ({ conditions }) => !conditions || only.some((word) => word.startsWith("conditions")),
   );
-  if (only.length === 0) {
-    return all.filter(({ suite }) => suite !== "filled" && (stalls || suite !== "stalls"));
-  }
+  if (only.length === 0) return all.filter(({ suite }) => suite !== "filled");
   const names = all.map(({ name }) => name);
   const isMeant = (/** @type {string} */ name, /** @type {string} */ word) =>
     name === word || (name.includes(word) && !names.includes(word));

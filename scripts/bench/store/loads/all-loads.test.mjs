@@ -2,14 +2,13 @@
 import { describe, expect, it } from "vitest";
 import { ALL_LOADS, chooseLoads } from "./all-loads.mjs";
 
-const FLAGS = { only: [], stalls: false, checkGenerator: false };
-/** @param {Partial<{ only: string[], stalls: boolean, checkGenerator: boolean }>} flags */
+const FLAGS = { only: [], checkGenerator: false };
+/** @param {Partial<{ only: string[], checkGenerator: boolean }>} flags */
 const names = (flags) => chooseLoads(ALL_LOADS, { ...FLAGS, ...flags }).map(({ name }) => name);
 
 describe("chooseLoads()", () => {
-  it("selects the stalls only with --stalls, and the filled store only by name", () => {
-    expect(names({}).filter((name) => name.startsWith("stalls"))).toEqual([]);
-    expect(names({ stalls: true })).toEqual(
+  it("selects the filled store and the conditions only by name", () => {
+    expect(names({})).toEqual(
       ALL_LOADS.map(({ name }) => name).filter((name) => !/^(filled|conditions)/.test(name)),
     );
   });

@@ -39,7 +39,7 @@
  * @property {(cluster: Cluster, context: Context) => Promise<Measurement>} run rejects if a figure
  * would be wrong
  *
- * @typedef {"calls" | "watch" | "failover" | "large" | "filled" | "stalls" | `conditions ${string}`} SuiteName loads of one suite
+ * @typedef {"calls" | "watch" | "failover" | "large" | "filled" | `conditions ${string}`} SuiteName loads of one suite
  *   run on the same clusters
  * @typedef {import("../../shared/clusters.mjs").Cluster} Cluster
  */
@@ -49,15 +49,13 @@ export const GOAL_MEMBERS = 3;
 
 /**
  * Member flags that differ between suites. `snapshotCount` is the number of log entries between two
- * snapshots of the store. It has etcd 3.4's default, but today's default on slow links and disks, and
- * is lower in the suite that measures snapshots.
+ * snapshots of the store. It has etcd 3.4's default, but today's default on slow links and disks.
  * @typedef {{ snapshotCount: number, logLevel: "error" | "info" }} SuiteFlags
- * @type {{ standard: SuiteFlags, conditions: SuiteFlags, stalls: SuiteFlags }}
+ * @type {{ standard: SuiteFlags, conditions: SuiteFlags }}
  */
 export const SUITE_FLAGS = {
   standard: { snapshotCount: 100_000, logLevel: "error" },
   conditions: { snapshotCount: 10_000, logLevel: "error" },
-  stalls: { snapshotCount: 5_000, logLevel: "info" },
 };
 
 /** @param {Load} load @param {number} members */
