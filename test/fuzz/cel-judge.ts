@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { hasCode } from "@sagong/base";
 import { EtcdProcess } from "../support/etcd-process.ts";
-import { createKubeApiServer, type KubeApiServer } from "../support/kube-apiserver.ts";
+import { KubeApiServer } from "../../scripts/verify/compare/kube-apiserver.mjs";
 import { repositoryRoot } from "../support/repository-root.ts";
 import { findTool } from "../support/tools.ts";
 
@@ -34,7 +34,7 @@ export async function evaluateRulesOnServer(
   if (!existsSync(BINARY)) console.log("skipped: the comparison needs kube-apiserver");
   if (!program || !existsSync(BINARY)) return verdicts;
   const folder = mkdtempSync(join(tmpdir(), "sagong-fuzz-"));
-  const [etcd, server] = [new EtcdProcess(), await createKubeApiServer(folder)];
+  const [etcd, server] = [new EtcdProcess(), new KubeApiServer(folder)];
   try {
     await etcd.start(program);
     await server.start({ binary: BINARY, endpoints: [`http://${etcd.endpoint}`] });

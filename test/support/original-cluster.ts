@@ -15,8 +15,8 @@ import { freePorts } from "@sagong/base/testing";
 import { type ClusterPki, openPki, writeKubeconfig } from "@sagong/client/pki";
 import { type ClusterClient, connectCluster } from "@sagong/orchestrator/client";
 import { claimPodRange, removeFolder } from "@sagong/orchestrator/parts";
+import { KubeApiServer } from "../../scripts/verify/compare/kube-apiserver.mjs";
 import { EtcdProcess } from "./etcd-process.ts";
-import { createKubeApiServer } from "./kube-apiserver.ts";
 import { SAGONG } from "./sagong-program.ts";
 import { findTool, run } from "./tools.ts";
 import { retryUntil } from "./until.ts";
@@ -136,7 +136,7 @@ export class OriginalCluster {
 
   async #startApiServer(): Promise<void> {
     const etcd = new EtcdProcess();
-    const server = await createKubeApiServer(this.folder);
+    const server = new KubeApiServer(this.folder);
     this.#cleanups.push(() => Promise.all([server.stop("SIGKILL"), etcd.stop("SIGKILL")]));
     await etcd.start(pathOf("etcd"), ["--unsafe-no-fsync"]);
     const subject = { commonName: "kube-apiserver-kubelet-client", organization: "system:masters" };
