@@ -2,13 +2,8 @@
 /**
  * `npm run all`: every check in one command: types, lint, format, generated code, then the
  * tests of `npm test` and the long suites.
- *
- * With `--tools`, it also installs the programs that the end-to-end tests use. That mostly waits for
- * the network, so it runs beside the first checks. With `--no-tests`, it ends before
- * the tests.
  */
-import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { spawnSync } from "node:child_process";
 import { readCommandLine } from "./lib/command-line.mjs";
 import { install, root } from "./lib/prepare.mjs";
 import { LONG_TESTS, QUICK_TESTS, runTests } from "./test/run-tests.mjs";
@@ -17,20 +12,10 @@ const HELP = `npm run all -- [flags]
 
   Runs the checks of CI: types, lint, format, generated code, npm test and the long suites.
 
-  --tools     also install the programs that the long suites use (Debian, root)
   --no-tests  end before the tests`;
 
-const { flags } = readCommandLine(HELP, {
-  tools: { type: "boolean" },
-  "no-tests": { type: "boolean" },
-});
+const { flags } = readCommandLine(HELP, { "no-tests": { type: "boolean" } });
 install();
-const tools = flags.tools
-  ? once(
-      spawn(process.execPath, [`${root}scripts/install-tools.mjs`], { stdio: "inherit" }),
-      "exit",
-    )
-  : Promise.resolve([0]);
 const steps = [
   ["types", `${root}scripts/build/check-types.mjs`, "--scripts"],
   ["lint", `${root}node_modules/oxlint/bin/oxlint`, "--type-aware", "--deny-warnings"],
@@ -44,11 +29,6 @@ for (const [name, ...args] of steps) {
     console.error(`${name}: failed`);
     process.exit(1);
   }
-}
-const [code] = await tools;
-if (code !== 0) {
-  console.error("tools: failed");
-  process.exit(1);
 }
 if (flags["no-tests"]) process.exit(0);
 console.log("── tests");

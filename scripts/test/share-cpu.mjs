@@ -11,13 +11,13 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 
 const ROOT_GROUP = "/sys/fs/cgroup/cpu";
 
-/** Moves this process out of the root group of cgroup v1. Needs root. @returns {void} */
-export function shareCpuEqually() {
+/** Moves a process out of the root group of cgroup v1. Needs root. @returns {void} */
+export function shareCpuEqually(pid = process.pid) {
   if (process.getuid?.() !== 0 || !existsSync(`${ROOT_GROUP}/cpu.shares`)) return;
-  if (!/:cpu(?:,cpuacct)?:\/$/m.test(readFileSync("/proc/self/cgroup", "utf8"))) return;
+  if (!/:cpu(?:,cpuacct)?:\/$/m.test(readFileSync(`/proc/${pid}/cgroup`, "utf8"))) return;
   try {
     mkdirSync(`${ROOT_GROUP}/tests`, { recursive: true });
-    writeFileSync(`${ROOT_GROUP}/tests/cgroup.procs`, String(process.pid));
+    writeFileSync(`${ROOT_GROUP}/tests/cgroup.procs`, String(pid));
   } catch (error) {
     console.error(`The tests may get unequal shares of the CPU: ${String(error)}`);
   }
