@@ -15,6 +15,7 @@ const SLOWEST = [
   "test/package/package.test.ts",
   "test/store/chaos-network.test.ts",
   "test/package/upgrade.test.ts",
+  "test/matrix/matrix.test.ts",
   "test/package/readme.test.ts",
   "test/store/members.test.ts",
   "test/kubernetes/kubectl.test.ts",

@@ -33,10 +33,16 @@ export async function checkNeighbours(stage: Neighbourhood, image: string): Prom
   const account = root.through(OTHER_ACCOUNT);
   const files = await findMarkedFiles(stage, image);
   const ports = await findPorts(root);
-  assert.match(await askPorts(user, ["127.0.0.1"], ports), /-key/, "the owner reads the key");
   // With `--network=host`, the user has chosen containers that others can reach.
   const isIsolated = row.network === "pods" && image !== "host";
   const closed = isIsolated ? [...ports, VAULT_PORT] : ports.filter((port) => port !== VAULT_PORT);
+  // At once, because each of them waits ten seconds for the ports that do not answer.
+  const [ofOwner, ofAccount, ofComputer] = await Promise.all([
+    askPorts(user, ["127.0.0.1"], ports),
+    askPorts(account, ["127.0.0.1", MACHINE_ADDRESS], closed),
+    askPorts(stage.computer, [MACHINE_ADDRESS], closed),
+  ]);
+  assert.match(ofOwner, /-key/, "the owner reads the key");
   const found = {
     "another account reads files": await account.runOrThrow(
       `xargs -0 grep -aHoE ${PATTERN} 2>/dev/null || true`,
@@ -49,8 +55,8 @@ export async function checkNeighbours(stage: Neighbourhood, image: string): Prom
     "another account reads processes": await account.runOrThrow(
       `grep -aHosE ${PATTERN} /proc/[0-9]*/cmdline /proc/[0-9]*/environ /proc/[0-9]*/root/claim/* || true`,
     ),
-    "another account reads ports": await askPorts(account, ["127.0.0.1", MACHINE_ADDRESS], closed),
-    "another computer reads ports": await askPorts(stage.computer, [MACHINE_ADDRESS], closed),
+    "another account reads ports": ofAccount,
+    "another computer reads ports": ofComputer,
     ...(isIsolated && (await askVault(stage))),
   };
   assert.deepEqual(Object.fromEntries(Object.entries(found).filter(([, text]) => text)), {});

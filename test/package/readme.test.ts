@@ -5,7 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
@@ -39,8 +39,11 @@ describe.skipIf(!findTool("script") || !findTool("zsh"))("in an interactive shel
     const files = "{ git ls-files --cached --others --exclude-standard; echo node_modules; }";
     const copy = `${files} | tar -cf - --exclude='node_modules/.[cv]*' -T - | tar -xf - -C "$0"`;
     execFileSync("sh", ["-c", copy, clone], { cwd: repositoryRoot() });
-    // The tour needs the program also when it runs alone. `npm start` builds it.
-    execFileSync("npm", ["start", "--", "--help"], { cwd: clone, stdio: "pipe" });
+    // `.ci/run` lets `npm start` build in such a folder. Here it finds a current bundle.
+    const bundle = "node_modules/.cache/sagong";
+    const filter = (path: string): boolean => !path.endsWith("compile-cache");
+    cpSync(join(repositoryRoot(), bundle), join(clone, bundle), { recursive: true, filter });
+    writeFileSync(join(clone, bundle, "commit"), ""); // The copy has no git folder.
   });
   afterAll(() => rmSync(home, { recursive: true, force: true }));
 
