@@ -1,7 +1,7 @@
 // @ts-check
 /**
  * Tests install.sh with small archives in which the shell stands in for Node.
- * test/package/package.test.ts tests the real archive.
+ * test/package/host-projects.test.ts tests the real archive.
  */
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";

@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * The tests that do not fit into CI's 35 minutes, slowest first. `npm run verify -- journeys`
+ * The tests that do not fit into CI's 25 minutes, slowest first. `npm run verify -- journeys`
  * runs them. The store's safety checks, old data and compatibility never belong here.
  * @type {string[]}
  */
@@ -14,7 +14,6 @@ export const JOURNEYS = [
   "test/package/host-projects.test.ts",
   "test/machines/control-plane.test.ts",
   "test/console/oncall.test.ts",
-
   "test/machines/upgrade-machines.test.ts",
   "test/machines/restore.test.ts",
   "test/console/console.test.ts",
@@ -25,6 +24,7 @@ export const JOURNEYS = [
   "test/kubernetes/cluster.test.ts",
   "test/network/without-root-networks.test.ts",
   "test/kubernetes/cluster-disk.test.ts",
+  "test/kubernetes/odd-clients.test.ts",
   "test/console/pods.test.ts",
   "test/console/store.test.ts",
   "test/kubernetes/helm.test.ts",
@@ -52,6 +52,11 @@ export const JOURNEYS = [
   "test/kubernetes/plan-original.test.ts",
   "test/kubernetes/kubeconfig/generated-sets.test.ts",
   "test/kubernetes/conformance/network.test.ts",
+  "test/kubernetes/conformance/certificates.test.ts",
+  "test/kubernetes/conformance/jobs.test.ts",
+  "test/kubernetes/conformance/workloads.test.ts",
+  "test/kubernetes/conformance/nodes.test.ts",
+  "test/kubernetes/conformance/pod-resize.test.ts",
   "test/console/editor.test.ts",
   "test/kubernetes/guestbook.test.ts",
   "test/network/pod-check.test.ts",

@@ -1,13 +1,19 @@
 /**
  * The packed package in other people's projects: test runners with their fakes, package managers,
- * compilers and a bundler. package.test.ts has the quick cases.
+ * compilers and a bundler. Also the archive for machines without Node.
+ * package.test.ts has the quick cases.
  */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { SAGONG_VERSION } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { findArchiveNode } from "../support/archive-node.ts";
+import { repositoryRoot } from "../support/repository-root.ts";
+import { run } from "../support/tools.ts";
+import { BareRoot, hasBareRoots } from "./support/bare-root.ts";
 import { addHostFiles, copyHostFiles, LIBRARIES, runSpec, SEED } from "./support/host-specs.ts";
-import { pack } from "./support/pack.ts";
+import { pack, PACK_LIMIT_MS } from "./support/pack.ts";
 import { runExample, RUNNERS } from "./support/runner-examples.ts";
 import { FreshInstall } from "./support/stranger.ts";
 
@@ -97,4 +103,50 @@ it("TypeScript 5 with module commonjs has the types of all entries, and its outp
   writeFileSync(join(user.project, "typed.cts"), lines.join("\n"));
   await user.shell("npx tsc --strict --target es2022 --module commonjs --types node typed.cts");
   expect(await user.shell("node typed.cjs")).toBe("startStore,connectStore,kind,startCluster\n");
+});
+
+describe.skipIf(!hasBareRoots())("npm run release", () => {
+  it("produces an archive that runs a cluster on a machine without Node", async () => {
+    const machine = new BareRoot(join(folder, "bare"));
+    const out = join(machine.folder, "release");
+    const script = join(repositoryRoot(), "scripts/build/release.mjs");
+    const made = await run(
+      process.execPath,
+      [script, "--no-build", "--no-image", "--node", findArchiveNode(), "--out", out],
+      {
+        timeoutMs: PACK_LIMIT_MS,
+      },
+    );
+    expect(made).toMatchObject({ code: 0, stderr: "" });
+    expect(readdirSync(out).toSorted()).toEqual([
+      "SHA256SUMS",
+      "install.sh",
+      `sagong-${SAGONG_VERSION}-linux-${process.arch}.cdx.json`,
+      `sagong-${SAGONG_VERSION}-linux-${process.arch}.tar.gz`,
+      `sagong-${SAGONG_VERSION}.cdx.json`,
+      `sagong-${SAGONG_VERSION}.tgz`,
+    ]);
+    const { code, stdout, stderr } = await machine.run(
+      `sh /release/install.sh
+      cd /usr/local/lib/sagong/current
+      ls LICENSE NODE-LICENSE dist/LICENCES.txt node_modules/classic-level/LICENSE
+      ./node -e 'require("bcrypt")'
+      cd /tmp
+      ln -s /usr/local/bin/sagong etcd && ./etcd --version | grep -q '^etcd Version'
+      sagong start --detach --single --members 1 --container-runtime process --network host
+      sagong kv put a b
+      sagong get nodes
+      ps -o args
+      sagong stop
+      sh /usr/local/lib/sagong/current/install.sh --remove
+      find /usr/local -name '*sagong*' | wc -l`,
+      PACK_LIMIT_MS,
+    );
+    expect(code === 0 ? "" : stdout + stderr).toBe("");
+    expect(stdout).toMatch(/OK\n.*\nnode-1 +Ready/);
+    // Services and restarted components use these paths, which stay valid across versions.
+    const current = "/usr/local/lib/sagong/current";
+    expect(stdout).toContain(`${current}/node ${current}/bin/sagong.mjs start --single`);
+    expect(stdout).toMatch(/Removed Sagong from \/usr\/local\..*\n0\n$/);
+  });
 });

@@ -7,18 +7,15 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { SAGONG_VERSION } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { findArchiveNode } from "../support/archive-node.ts";
 import { checkDependencies } from "./support/artifact-checks.ts";
-import { BareRoot, hasBareRoots } from "./support/bare-root.ts";
 import { loadedBytes } from "./support/loaded-bytes.ts";
 import { LocalCluster } from "../support/local-cluster.ts";
 import { connectAgent } from "../support/mcp-agent.ts";
 import { AS_OLD_NODE } from "../support/old-node.ts";
 import { repositoryRoot } from "../support/repository-root.ts";
 import { addHostFiles, LIBRARIES, runSpec, SEED } from "./support/host-specs.ts";
-import { pack, PACK_LIMIT_MS, type PackResult } from "./support/pack.ts";
+import { pack, type PackResult } from "./support/pack.ts";
 import { FreshInstall } from "./support/stranger.ts";
 import { findTool, run } from "../support/tools.ts";
 import { retryUntil } from "../support/until.ts";
@@ -130,52 +127,6 @@ describe("a project without install scripts and native add-ons", () => {
 
   it("a cluster outlives the script that started its program", async () => {
     expect(await user.shell("sh background.sh")).toBe("answers\n");
-  });
-});
-
-describe.skipIf(!hasBareRoots())("npm run release", () => {
-  it("produces an archive that runs a cluster on a machine without Node", async () => {
-    const machine = new BareRoot(join(folder, "bare"));
-    const out = join(machine.folder, "release");
-    const script = join(root, "scripts/build/release.mjs");
-    const made = await run(
-      process.execPath,
-      [script, "--no-build", "--no-image", "--node", findArchiveNode(), "--out", out],
-      {
-        timeoutMs: PACK_LIMIT_MS,
-      },
-    );
-    expect(made).toMatchObject({ code: 0, stderr: "" });
-    expect(readdirSync(out).toSorted()).toEqual([
-      "SHA256SUMS",
-      "install.sh",
-      `sagong-${SAGONG_VERSION}-linux-${process.arch}.cdx.json`,
-      `sagong-${SAGONG_VERSION}-linux-${process.arch}.tar.gz`,
-      `sagong-${SAGONG_VERSION}.cdx.json`,
-      `sagong-${SAGONG_VERSION}.tgz`,
-    ]);
-    const { code, stdout, stderr } = await machine.run(
-      `sh /release/install.sh
-      cd /usr/local/lib/sagong/current
-      ls LICENSE NODE-LICENSE dist/LICENCES.txt node_modules/classic-level/LICENSE
-      ./node -e 'require("bcrypt")'
-      cd /tmp
-      ln -s /usr/local/bin/sagong etcd && ./etcd --version | grep -q '^etcd Version'
-      sagong start --detach --single --members 1 --container-runtime process --network host
-      sagong kv put a b
-      sagong get nodes
-      ps -o args
-      sagong stop
-      sh /usr/local/lib/sagong/current/install.sh --remove
-      find /usr/local -name '*sagong*' | wc -l`,
-      PACK_LIMIT_MS,
-    );
-    expect(code === 0 ? "" : stdout + stderr).toBe("");
-    expect(stdout).toMatch(/OK\n.*\nnode-1 +Ready/);
-    // Services and restarted components use these paths, which stay valid across versions.
-    const current = "/usr/local/lib/sagong/current";
-    expect(stdout).toContain(`${current}/node ${current}/bin/sagong.mjs start --single`);
-    expect(stdout).toMatch(/Removed Sagong from \/usr\/local\..*\n0\n$/);
   });
 });
 
