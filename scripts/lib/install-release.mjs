@@ -70,7 +70,7 @@ export function unpackCommit(commit, folder) {
     maxBuffer: Number.POSITIVE_INFINITY,
   });
   execFileSync("tar", ["-x", "-C", folder], { input: archive });
-  // Of the release's own tools, only its bundler is needed. The others are half of the installation.
+  // The bundler is the only tool that is needed. The other tools are half of the installation.
   const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
   const devDependencies = { rolldown: manifest.devDependencies.rolldown };
   writeFileSync(join(folder, "package.json"), JSON.stringify({ ...manifest, devDependencies }));
