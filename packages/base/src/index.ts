@@ -72,7 +72,6 @@ export { hasCode, ifExists, ifExistsSync, ignoreCodes } from "./error-code.ts";
 export { websiteRefusal } from "./website-refusal.ts";
 // Disk space
 export { type DiskReserve, bytesNeededToResume, reserveBytesOf } from "./disk-reserve.ts";
-// Decoding of text files
 // Maps for short-lived entries
 export { HighChurnMap } from "./busy-map.ts";
 // Future values without a microtask

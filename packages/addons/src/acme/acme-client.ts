@@ -6,7 +6,7 @@ import { createPublicKey, type KeyObject } from "node:crypto";
 import { once } from "node:events";
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { request } from "node:https";
-import { type Clock, errorText, isRecord, limitJsonDepth } from "@sagong/base";
+import { type Clock, errorText, isRecord, recordOrEmpty, tryParseJson } from "@sagong/base";
 import { OutgoingAgent, readStream } from "@sagong/base/real";
 import { calculateJwkThumbprint, exportJWK, FlattenedSign } from "jose";
 import type { AcmeSettings } from "../annotations/index.ts";
@@ -158,7 +158,7 @@ export class AcmeClient {
       const text = (await readStream(response, RESPONSE_BYTES_MAX)).toString();
       this.#nonce = response.headers["replay-nonce"]?.toString() ?? this.#nonce;
       const { statusCode: status = 0 } = response;
-      return { status, headers: response.headers, text, json: parseObject(text) };
+      return { status, headers: response.headers, text, json: recordOrEmpty(tryParseJson(text)) };
     } catch (error) {
       closing.throwIfAborted();
       const why = stop.signal.aborted ? `no answer in ${REQUEST_MS / 1_000} s` : errorText(error);
@@ -192,13 +192,4 @@ export function describeProblem(problem: unknown): string | undefined {
 function problemTypeOf(problem: unknown): string | undefined {
   const type = isRecord(problem) ? problem["type"] : undefined;
   return typeof type === "string" ? /^urn:ietf:params:acme:error:(.*)/.exec(type)?.[1] : undefined;
-}
-
-function parseObject(text: string): AcmeResponse["json"] {
-  try {
-    const value: unknown = JSON.parse(limitJsonDepth(text));
-    return isRecord(value) ? value : {};
-  } catch {
-    return {}; // Certificates and the error pages of proxies are not JSON.
-  }
 }

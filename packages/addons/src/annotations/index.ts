@@ -11,7 +11,6 @@ export {
   ACME_DISABLED,
   ACME_ENABLE_COMMAND,
   ACME_SETTINGS,
-  type AcmeHost,
   type AcmeSettings,
   findAcmeHost,
   formatAcmeHost,

@@ -5,7 +5,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { pipeline } from "node:stream/promises";
 import { parseNamespacedImage, NAMESPACED_IMAGES_HOST } from "@sagong/api/extensions";
-import { type Clock, isRecord, limitJsonDepth, type Timer } from "@sagong/base";
+import { type Clock, isRecord, type Timer, tryParseJson } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import { checkDigest, type ImageErrorReason } from "@sagong/node/for-add-ons";
 import { ImageError } from "@sagong/node/images";
@@ -116,12 +116,8 @@ const ACTIONS: Readonly<Record<ImageAction, (call: ImageCall) => Promise<void>>>
 
 function parseBlobs(text: string): readonly SentBlob[] {
   const expected = 'expected a list such as [{"digest": "sha256:…", "size": 1}]';
-  let list: unknown;
-  try {
-    list = JSON.parse(limitJsonDepth(text));
-  } catch {
-    throw invalid(`The body is not JSON, ${expected}`);
-  }
+  const list = tryParseJson(text);
+  if (list === undefined) throw invalid(`The body is not JSON, ${expected}`);
   if (!Array.isArray(list)) throw invalid(`The body is no list, ${expected}`);
   return list.map((one: unknown, at) => {
     const { digest, size } = isRecord(one) ? one : {};

@@ -1,5 +1,5 @@
 /** The facts of an event as fields, so that no program has to read the event's message. Pure. */
-import { isRecord, limitJsonDepth } from "@sagong/base";
+import { recordOrEmpty, tryParseJson } from "@sagong/base";
 import type { Event } from "../gen/core-v1.ts";
 
 /** Annotation of an Event, with `EventDetails` as JSON. */
@@ -27,15 +27,8 @@ export interface EventDetails {
 
 /** Empty for the events of other components, and for a damaged annotation. */
 export function eventDetailsOf(event: Pick<Event, "metadata"> | undefined): EventDetails {
-  try {
-    const text = event?.metadata.annotations?.[EVENT_DETAILS] ?? "{}";
-    const value: unknown = JSON.parse(limitJsonDepth(text));
-    const entries = Object.entries(isRecord(value) ? value : {});
-    return Object.fromEntries(entries.filter(([, one]) => typeof one === "string"));
-  } catch (error) {
-    if (error instanceof SyntaxError) return {};
-    throw error;
-  }
+  const all = recordOrEmpty(tryParseJson(event?.metadata.annotations?.[EVENT_DETAILS] ?? "{}"));
+  return Object.fromEntries(Object.entries(all).filter(([, one]) => typeof one === "string"));
 }
 
 export function eventDetailsAnnotations(details: EventDetails): Readonly<Record<string, string>> {

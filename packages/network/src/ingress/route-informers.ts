@@ -119,18 +119,15 @@ export class RouteInformers {
   #findEndpoints({ namespace, name, port, appProtocol }: ServicePortKey): ServiceEndpoints {
     const key = `${namespace}/${name}`;
     const known = this.#endpoints.getOrInsertComputed(key, () => new Map());
-    const portKey = `${port} ${appProtocol ?? ""}`;
-    const there = known.get(portKey);
-    if (there) return there;
-    const slices = this.#slicesByLabel.get(labelKey(namespace, [SERVICE_LABEL, name]));
-    const [service, home] = [this.#services.get(key), this.#namespaces.get(namespace)];
-    const isForbidden =
-      service?.spec?.type === "ExternalName" && !(home && allowsExternalBackends(home));
-    const found = isForbidden
-      ? EXTERNAL_FORBIDDEN
-      : serviceEndpoints(service, slices, port, appProtocol);
-    known.set(portKey, found);
-    return found;
+    return known.getOrInsertComputed(`${port} ${appProtocol ?? ""}`, () => {
+      const slices = this.#slicesByLabel.get(labelKey(namespace, [SERVICE_LABEL, name]));
+      const [service, home] = [this.#services.get(key), this.#namespaces.get(namespace)];
+      const isForbidden =
+        service?.spec?.type === "ExternalName" && !(home && allowsExternalBackends(home));
+      return isForbidden
+        ? EXTERNAL_FORBIDDEN
+        : serviceEndpoints(service, slices, port, appProtocol);
+    });
   }
 
   #scheduleRebuild(): void {

@@ -1,6 +1,6 @@
 /** The Secret with a project's webhook, and the record of deliveries that the cluster keeps on it. Pure. */
 import type { Secret } from "@sagong/api/gen/core-v1";
-import { isRecord, limitJsonDepth } from "@sagong/base";
+import { isRecord, recordOrEmpty, tryParseJson } from "@sagong/base";
 
 /** Name of the Secret. Its key `webhook` has the URL. */
 export const NOTIFY_SECRET = "sagong-notify";
@@ -28,13 +28,8 @@ export function isNotifySecret({ kind, metadata }: Pick<Secret, "kind" | "metada
 
 /** Damaged entries count as never sent. */
 export function deliveriesOf({ metadata }: Secret): Deliveries {
-  try {
-    const value: unknown = JSON.parse(limitJsonDepth(metadata.annotations?.[NOTIFIED] ?? "{}"));
-    return Object.fromEntries(Object.entries(isRecord(value) ? value : {}).filter(hasDelivery));
-  } catch (error) {
-    if (error instanceof SyntaxError) return {};
-    throw error;
-  }
+  const all = recordOrEmpty(tryParseJson(metadata.annotations?.[NOTIFIED] ?? "{}"));
+  return Object.fromEntries(Object.entries(all).filter(hasDelivery));
 }
 
 function hasDelivery(entry: [string, unknown]): entry is [string, Delivery] {

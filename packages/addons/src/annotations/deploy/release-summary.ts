@@ -4,7 +4,7 @@
  */
 import { decodeBase64 } from "@sagong/api/codec";
 import type { Secret } from "@sagong/api/gen/core-v1";
-import { decodeUtf8, isRecord, limitJsonDepth } from "@sagong/base";
+import { decodeUtf8, isRecord, tryParseJson } from "@sagong/base";
 
 /** Field manager of the writes of a release. */
 export const RELEASE_MANAGER = "sagong-deploy";
@@ -38,15 +38,8 @@ export interface ReleaseFailure {
 
 /** Undefined if the Secret is not the record of a release. */
 export function releaseSummaryOf({ data }: Secret): ReleaseSummary | undefined {
-  try {
-    const value: unknown = JSON.parse(
-      limitJsonDepth(decodeUtf8(decodeBase64(data?.["summary"] ?? ""))),
-    );
-    return isSummary(value) ? value : undefined;
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
+  const value = tryParseJson(decodeUtf8(decodeBase64(data?.["summary"] ?? "")));
+  return isSummary(value) ? value : undefined;
 }
 
 function isSummary(value: unknown): value is ReleaseSummary {

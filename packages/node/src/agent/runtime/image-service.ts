@@ -2,6 +2,7 @@
  * The interface for images: the CRI's ImageService. The agent decides when to pull an image and
  * with which credentials. The runtime stores the images and creates containers from them.
  */
+import type { Credentials } from "../../images/registry-client/credentials.ts";
 import type { ImageStore } from "../../images/store/image-store.ts";
 
 export interface ImageService {
@@ -48,12 +49,7 @@ export interface PullImageProgress {
   readonly totalBytes: number;
 }
 
-export interface RegistryCredentials {
-  readonly username: string;
-  readonly password: string;
-  /** OAuth 2 refresh token that is exchanged for an access token. Replaces user name and password. */
-  readonly identityToken?: string | undefined;
-}
+export type RegistryCredentials = Credentials;
 
 export interface RuntimeImage {
   /** Digest of the image's configuration. */

@@ -3,7 +3,7 @@
  * and a manifest lists the configuration and the layers. Digests, sizes and counts are validated
  * here, so that all other code can trust them. Pure.
  */
-import { isRecord, limitJsonDepth } from "@sagong/base";
+import { isRecord, tryParseJson } from "@sagong/base";
 import { ImageError } from "../image-error.ts";
 import { checkDigest, type Digest } from "./digest.ts";
 import type { Platform } from "./platform.ts";
@@ -157,11 +157,7 @@ function descriptorOf(value: unknown, field: string): Descriptor {
 }
 
 function parseObject(bytes: Uint8Array, name: string): Record<string, unknown> {
-  try {
-    const value: unknown = JSON.parse(limitJsonDepth(Buffer.from(bytes).toString("utf8")));
-    if (isRecord(value)) return value;
-  } catch {
-    // The error below is enough: the position of the JSON error does not help.
-  }
+  const value = tryParseJson(Buffer.from(bytes).toString("utf8"));
+  if (isRecord(value)) return value;
   throw new ImageError("damaged", `${name} is no JSON object`);
 }

@@ -5,7 +5,8 @@
 import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { errorText, hasCode, limitJsonDepth } from "@sagong/base";
+import { errorText, hasCode, limitJsonDepth, recordOrEmpty, tryParseJson } from "@sagong/base";
+import { decodeText } from "@sagong/base/text-file";
 import { DOCKER_HUB, type ImageReference } from "../format/image-reference.ts";
 import { ImageError } from "../image-error.ts";
 
@@ -56,9 +57,9 @@ export async function readDockerConfig(
   if (!folder) return {};
   const path = join(folder, "config.json");
   try {
-    return parseDockerConfig(await readFile(path, "utf8"), path);
+    return parseDockerConfig(decodeText(await readFile(path), path), path);
   } catch (error) {
-    if (hasCode(error, "ENOENT") || hasCode(error, "ENOTDIR")) return {};
+    if (hasCode(error, "ENOENT", "ENOTDIR")) return {};
     throw error;
   }
 }
@@ -114,7 +115,7 @@ function keyMatchesImage(key: string, registry: string, repository: string): boo
 }
 
 function hostPattern(host: string): RegExp {
-  const parts = host.split("*").map((part) => part.replaceAll(/[\\^$.|?+()[\]{}]/g, "\\$&"));
+  const parts = host.split("*").map((part) => RegExp.escape(part));
   return new RegExp(`^${parts.join("[^.:]*")}$`, "i");
 }
 
@@ -151,13 +152,9 @@ function runCredentialHelper(name: string, registry: string): Promise<Credential
   });
 }
 
+/** The caller reports invalid output without showing it, because it may contain a password. */
 function parseHelperOutput(output: string): Credentials | undefined {
-  try {
-    const { Username: username, Secret: secret } = JSON.parse(output) as Record<string, unknown>; // Anything but an object throws.
-    if (typeof username !== "string" || typeof secret !== "string") return undefined;
-    const isToken = username === "<token>";
-    return { username, password: secret, identityToken: isToken ? secret : undefined };
-  } catch {
-    return undefined; // The caller reports it, without the output, which may contain a password.
-  }
+  const { Username: username, Secret: secret } = recordOrEmpty(tryParseJson(output));
+  if (typeof username !== "string" || typeof secret !== "string") return undefined;
+  return { username, password: secret, identityToken: username === "<token>" ? secret : undefined };
 }

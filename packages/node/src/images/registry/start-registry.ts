@@ -4,6 +4,7 @@
  * or in a network where everybody may change every image.
  */
 import http, { type IncomingMessage, type ServerResponse } from "node:http";
+import { once } from "node:events";
 import { pipeline } from "node:stream/promises";
 import { type Clock, errorText, type Logger, websiteRefusal } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
@@ -66,9 +67,7 @@ export async function startRegistry(
   });
   // Uploading a layer may take longer than Node's default of five minutes.
   server.requestTimeout = 0;
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", reject).listen(port, host, resolve);
-  });
+  await once(server.listen(port, host), "listening");
   const address = server.address();
   const bound = typeof address === "object" && address ? address.port : port;
   logger.info("registry is listening", { host, port: bound, dir });

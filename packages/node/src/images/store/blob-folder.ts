@@ -6,7 +6,7 @@ import { randomUUID } from "node:crypto";
 import { createReadStream, existsSync, readFileSync, statSync, type ReadStream } from "node:fs";
 import { mkdir, readdir, rename, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
-import { type Clock, hasCode, ifExists } from "@sagong/base";
+import { type Clock, ifExists } from "@sagong/base";
 import { makeFolders } from "@sagong/base/real";
 import { type Digest, digestOf } from "../format/digest.ts";
 import { type Descriptor, MANIFEST_BYTES_MAX } from "../format/manifest.ts";
@@ -170,13 +170,8 @@ export class BlobFolder {
 
   async #resumeAbandoned(name: string, own: string): Promise<void> {
     for (const path of await this.#listAbandoned(name)) {
-      try {
-        await rename(path, own);
-        return;
-      } catch (error) {
-        // Another process was quicker.
-        if (!hasCode(error, "ENOENT")) throw error;
-      }
+      // The file is missing if another process was quicker.
+      if (await ifExists(rename(path, own).then(() => true))) return;
     }
   }
 

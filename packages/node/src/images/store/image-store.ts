@@ -8,7 +8,7 @@
  */
 import { chmod, readFile, readdir, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type Clock, errorText, hasCode } from "@sagong/base";
+import { type Clock, errorText, hasCode, ifExists } from "@sagong/base";
 import type { Digest } from "../format/digest.ts";
 import {
   type Descriptor,
@@ -246,19 +246,18 @@ export class ImageStore {
     for (const file of await readdir(folder)) {
       const path = join(folder, file);
       // Left by a process that was killed while it took the lock.
-      const [, owner] = /^lock\.(\d+\.\d+)/.exec(file) ?? [];
+      const [, owner] = /^lock\.(?:takeover\.)*(\d+\.\d+)/.exec(file) ?? [];
       if (owner !== undefined && !(await owners.isAlive({ owner })))
         await rm(path, { force: true });
       if (!/^\d+\.\d+$/.test(file)) continue;
-      try {
-        // This module has written the JSON.
-        const holder = JSON.parse(await readFile(path, "utf8")) as OwnerRecord;
-        if (await owners.isAlive(holder)) sinceMs = Math.min(sinceMs, (await stat(path)).mtimeMs);
-        else await rm(path, { force: true });
-      } catch (error) {
-        // The hold was released in the meantime.
-        if (!hasCode(error, "ENOENT")) throw error;
-      }
+      const [text, stats] = await Promise.all([
+        ifExists(readFile(path, "utf8")),
+        ifExists(stat(path)),
+      ]);
+      if (text === undefined || !stats) continue; // The hold was released in the meantime.
+      const holder = JSON.parse(text) as OwnerRecord; // This module has written the JSON.
+      if (await owners.isAlive(holder)) sinceMs = Math.min(sinceMs, stats.mtimeMs);
+      else await rm(path, { force: true });
     }
     return sinceMs;
   }
