@@ -41,6 +41,29 @@ describe.skipIf(missing !== undefined || !hasMachines())(title, { timeout: LIMIT
       env,
       timeoutMs: LIMIT_MS,
     });
+  const verb = (...words: readonly string[]): Promise<Outcome> =>
+    run(process.execPath, [SAGONG, "dev", ...words], { cwd: app, env, timeoutMs: LIMIT_MS });
+  const startDev = async (...services: readonly string[]): Promise<void> => {
+    said = "";
+    dev = spawn(
+      process.execPath,
+      [SAGONG, "dev", "up", `--port-offset=${portOffset}`, ...services],
+      {
+        cwd: app,
+        env: { ...process.env, ...env },
+        stdio: ["ignore", "pipe", "pipe"],
+      },
+    );
+    for (const stream of [dev.stdout, dev.stderr])
+      stream?.on("data", (text) => (said += String(text)));
+    await retryUntil("the app is ready", LIMIT_MS, async () => {
+      if (!said.includes("The app is ready")) throw new Error(said);
+    });
+  };
+  const pressCtrlC = async (): Promise<void> => {
+    dev.kill("SIGINT");
+    expect(await once(dev, "exit")).toEqual([0, null]);
+  };
   const compose = (greeting: string): string => `
 services:
   web:
@@ -63,6 +86,7 @@ services:
     build: { context: api, dockerfile: api.Dockerfile }
     command: ["sh", "-c", "echo run >>/runs; echo $$(cat /runs); exec sleep 600"]
     develop: { watch: [{ action: restart, path: settings }] }
+    depends_on: [api]
   n:
     build: { context: api, dockerfile: api.Dockerfile }
     scale: 2
@@ -87,16 +111,7 @@ services:
     write("data/index.html", "data");
     write("settings", "");
     write("compose.yaml", compose("hello"));
-    dev = spawn(process.execPath, [SAGONG, "dev", `--port-offset=${portOffset}`], {
-      cwd: app,
-      env: { ...process.env, ...env },
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    for (const stream of [dev.stdout, dev.stderr])
-      stream?.on("data", (text) => (said += String(text)));
-    await retryUntil("the app is ready", LIMIT_MS, async () => {
-      if (!said.includes("The app is ready")) throw new Error(said);
-    });
+    await startDev();
   }, LIMIT_MS);
 
   afterAll(async () => {
@@ -193,9 +208,7 @@ services:
   });
 
   it("stops everything that it started on Ctrl-C", async () => {
-    dev.kill("SIGINT");
-    const [code] = await once(dev, "exit");
-    expect(code).toBe(0);
+    await pressCtrlC();
     const left = listProcesses().filter(({ command }) => command.includes(dir));
     expect(left.map(({ command }) => command)).toEqual([]);
     // Without a default route the cluster had an address and an interface of its own.
@@ -219,8 +232,6 @@ services:
   });
 
   it("keeps a container's files through stop and up", async () => {
-    const verb = (...words: readonly string[]): Promise<Outcome> =>
-      run(process.execPath, [SAGONG, "dev", ...words], { cwd: app, env, timeoutMs: LIMIT_MS });
     onTestFinished(async () => void (await verb("down")));
     const up = () => verb("up", "-d", `--port-offset=${portOffset}`, "kept");
     expect(await up()).toMatchObject({ code: 0 });
@@ -228,6 +239,33 @@ services:
     expect(await verb("stop", "kept")).toMatchObject({ code: 0 });
     expect(await up()).toMatchObject({ code: 0 });
     expect(await verb("exec", "kept", "cat", "/note")).toMatchObject({ stdout: "mine\n" });
+  });
+
+  it("keeps a container's files through Ctrl-C and a start of other services, until down", async () => {
+    onTestFinished(async () => void (await verb("down")));
+    await startDev("kept", "web");
+    for (const [service, path] of [
+      ["kept", "/note"],
+      ["web", "/site/note"],
+    ] as const)
+      expect(await verb("exec", service, "sh", "-c", `echo mine >${path}`)).toMatchObject({
+        code: 0,
+      });
+    await pressCtrlC();
+    await startDev("api");
+    expect(await verb("ps", "-a", "--services")).toMatchObject({ stdout: "api\n" });
+    await pressCtrlC();
+    await startDev("kept", "web");
+    expect(await verb("exec", "kept", "cat", "/note")).toMatchObject({ stdout: "mine\n" });
+    expect(await answer(webPort, "/note")).toBe("mine\n");
+    await retryUntil("only the new run's log is shown", LIMIT_MS, async () => {
+      expect(said.match(/^kept +\| .*/gm)).toEqual([expect.stringMatching(/\| run run$/)]);
+    });
+    expect(said).not.toMatch(/exit|not started/);
+    await pressCtrlC();
+    expect(await verb("down")).toMatchObject({ code: 0 });
+    expect(await finish("up", "-d", "kept")).toMatchObject({ code: 0 });
+    expect(await verb("exec", "kept", "cat", "/note")).toMatchObject({ code: 1 });
   });
 
   it("fails if a service's registry does not answer, although this machine has its command", async () => {

@@ -109,6 +109,10 @@ export {
 } from "./compose/restart-policy-annotation.ts";
 export {
   isStopRequested,
+  keepsStopped,
+  resumeRequest,
+  type Resumption,
+  resumptionOf,
   RUN_REQUEST,
   runRequestOf,
   STOP_REQUEST,

@@ -11,13 +11,13 @@ import {
 } from "@sagong/node/for-add-ons";
 import { type ContainerState, RuntimeError } from "@sagong/node/runtime";
 import {
+  keepsStopped,
   RESTART_POLICY,
   RESTART_POLICY_FORMS,
   type RestartPolicy,
   restartPolicyOf,
   RUN_REQUEST,
   runRequestOf,
-  STOP_REQUEST,
 } from "../annotations/index.ts";
 
 /**
@@ -73,7 +73,7 @@ function openRequestOf(
   current: Pick<ContainerState, "annotations"> | undefined,
 ): "stop" | "restart" | undefined {
   const request = dockerPolicyOf(pod, container) && runRequestOf(pod);
-  if (request === STOP_REQUEST) return "stop";
+  if (keepsStopped(request)) return "stop";
   const isNew = request !== undefined && current && current.annotations[RUN_REQUEST] !== request;
   return isNew ? "restart" : undefined;
 }

@@ -1,7 +1,7 @@
 /**
  * Starts pods in order. A pod lists workloads in its `sagong.dev/wait-for` annotation. Once these
  * workloads have started, this controller removes the pod's scheduling gate. The StartOrder
- * admission plugin sets the gate.
+ * admission plugin sets the gate. A stopped pod waits in the same way, by its run request.
  */
 import {
   DAEMON_SETS,
@@ -28,6 +28,9 @@ import {
   hasStarted,
   isWaitingForWorkloads,
   parseWaitFor,
+  resumeRequest,
+  resumptionOf,
+  RUN_REQUEST,
   WAIT_FOR,
 } from "../annotations/index.ts";
 import type { AddOnAccount } from "../roles.ts";
@@ -86,6 +89,8 @@ export class StartOrderController extends QueueController {
   protected async reconcile(key: string): Promise<void> {
     const pod = this.#pods.get(key);
     if (!pod || !isWaitingForWorkloads(pod)) return;
+    const resumption = resumptionOf(pod);
+    if (resumption?.step === "hold") return;
     const { namespace = "", annotations = {} } = pod.metadata;
     const awaited = parseWaitFor(annotations[WAIT_FOR] ?? "");
     const peers = this.#pods
@@ -100,7 +105,11 @@ export class StartOrderController extends QueueController {
     const schedulingGates = (pod.spec?.schedulingGates ?? []).filter(
       ({ name }) => name !== WAIT_FOR,
     );
-    await ifFound(patchIfUnchanged(this.context.client, PODS, pod, { spec: { schedulingGates } }));
+    const start = resumption && resumeRequest(pod, { ...resumption, step: "start" });
+    const patch = start
+      ? { metadata: { annotations: { [RUN_REQUEST]: start } } }
+      : { spec: { schedulingGates } };
+    await ifFound(patchIfUnchanged(this.context.client, PODS, pod, patch));
   }
 
   /** Whether the pod need not wait for the workload any more. `peers` are the pods of its namespace. */

@@ -7,11 +7,22 @@
 import { createHash } from "node:crypto";
 import {
   isStopRequested,
+  resumeRequest,
+  type Resumption,
+  runRequestOf,
+  resumptionOf,
   SERVICE_REVISION,
   serviceState,
   WAIT_FOR,
 } from "@sagong/addons/annotations";
-import { type KubeObject, PODS, qualifiedResource, type Resource } from "@sagong/api";
+import {
+  CONFIG_MAPS,
+  type KubeObject,
+  PODS,
+  qualifiedResource,
+  type Resource,
+  SECRETS,
+} from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { configNames } from "@sagong/api/types";
@@ -34,12 +45,13 @@ import { templateOf, withTemplateAnnotations } from "../project/pod-template.ts"
 import {
   type App,
   appOf,
+  listApps,
   OWN_LABEL,
   SERVICE,
   TIMEOUT_MS,
   WORKLOADS,
 } from "../project/project-apps.ts";
-import { containerIdOf, sendRequest, waitForPods } from "./verbs/project-pods.ts";
+import { containerIdOf, currentPods, listPods, sendRequest } from "./verbs/project-pods.ts";
 
 export const DEV_WRITER: PlanWriter = {
   fieldManager: "sagong-dev",
@@ -94,6 +106,10 @@ interface AppStep extends PlanStep {
   readonly resumed: readonly Pod[];
 }
 
+export interface KeptObject extends Pick<ManifestTarget, "name" | "namespace"> {
+  readonly resource: Resource;
+}
+
 /** Applies all manifests, and deletes the project's objects that they no longer contain. */
 export async function deploy(
   given: Session,
@@ -106,7 +122,8 @@ export async function deploy(
   await applyStage(given, foundations, options);
   const session = first.length > 0 ? { ...given, resources: await discover(given.calls) } : given;
   const targets = rest.map((manifest) => manifestTarget(manifest, session));
-  await endOldWriters(session, targets, options);
+  const stopped = options.hasLeftovers ? await listStoppedOthers(session, options) : [];
+  await endOldWriters(session, targets, stopped, options);
   const ports = targets.filter((one) => publishesPorts(one, options));
   const others = targets.filter((one) => !ports.includes(one) && !serviceOf(one, options));
   const early = await applyStage(session, others, options);
@@ -116,18 +133,41 @@ export async function deploy(
   });
   // A container does not need the Service for its published ports, so it starts meanwhile.
   const late = await applyStage(session, [...services, ...ports], options);
-  if (options.hasLeftovers) await pruneProjectObjects(session, options.project, targets);
+  const kept = [...targets, ...stopped.flatMap(withConfigs)];
+  if (options.hasLeftovers) await pruneProjectObjects(session, options.project, kept);
   return [...early.apps, ...late.apps];
+}
+
+/** The stopped services that this deployment lacks. They keep their files until `down`. */
+async function listStoppedOthers(
+  session: Session,
+  { project, services }: DeployOptions,
+): Promise<readonly App[]> {
+  const [apps, pods] = await Promise.all([listApps(session, project), listPods(session)]);
+  return apps.filter(
+    (app) => !services.has(app.name) && currentPods(app, pods).some(isStopRequested),
+  );
+}
+
+/** A Secret or ConfigMap that is created again would replace the service's pods. */
+export function withConfigs({ resource, name, namespace, object }: App): readonly KeptObject[] {
+  const { configMaps, secrets } = configNames(templateOf(object) ?? {});
+  return [
+    { resource, name, namespace },
+    ...configMaps.map((one) => ({ resource: CONFIG_MAPS, name: one, namespace })),
+    ...secrets.map((one) => ({ resource: SECRETS, name: one, namespace })),
+  ];
 }
 
 /** `DEV_WRITER` itself waits for the pods of an object that it replaces. */
 function endOldWriters(
   session: Session,
   targets: readonly ManifestTarget[],
+  stopped: readonly App[],
   { project, say }: DeployOptions,
 ): Promise<void> {
-  const wanted = targets.map(({ object }) => object);
-  const next = wanted.map((object): PlanStep => ({ action: "update", object }));
+  const wanted = [...targets, ...stopped].map(({ object }) => object);
+  const next = targets.map(({ object }): PlanStep => ({ action: "update", object }));
   const owner = { label: OWN_LABEL, value: project };
   return handOverVolumes(
     { wanted, next, later: [], owner, awaitsRuns: false },
@@ -145,11 +185,16 @@ async function applyStage(
     decide: (target, live) => planStep(session, target, live, options),
   });
   await warnOfLosses(session, steps);
-  await resumePods(
-    session,
-    steps.flatMap(({ resumed }) => resumed),
-  );
+  const resumed = steps.flatMap((step) => step.resumed);
+  const sinceMs = session.clock.wallMs();
+  const resume = (pod: Pod, step: Resumption["step"]): Promise<void> =>
+    sendRequest(session, pod, resumeRequest(pod, { step, sinceMs }));
+  const hasDependencies = ({ metadata }: Pod): boolean => Boolean(metadata.annotations?.[WAIT_FOR]);
+  // No pod may go by the last run of a dependency. So stopped pods are marked before new pods exist,
+  // and begin to wait only after the ended jobs are replaced.
+  for (const pod of resumed) await resume(pod, hasDependencies(pod) ? "hold" : "start");
   const written = await applyPlan(session, steps.flatMap(withEndedPods), DEV_WRITER);
+  for (const pod of resumed.filter(hasDependencies)) await resume(pod, "wait");
   const apps: App[] = [];
   for (const step of steps) {
     const { target, ended } = step;
@@ -159,30 +204,18 @@ async function applyStage(
     if (service && options.runsAgain(service)) object = await resetScale(session, target, object);
     const app = appOf(target.resource, object);
     const old = new Set(ended.map(({ metadata }) => metadata.uid));
-    apps.push({ ...app, isCurrent: (pod) => app.isCurrent(pod) && !old.has(pod.metadata.uid) });
+    const oldRuns = new Set(step.resumed.map(runOf));
+    // A watch may still show a resumed pod without its request.
+    const isOld = (pod: Pod): boolean => old.has(pod.metadata.uid) || oldRuns.has(runOf(pod));
+    apps.push({ ...app, isCurrent: (pod) => app.isCurrent(pod) && !isOld(pod) });
   }
   return { apps, objects: [...written.values()] };
 }
 
-/** The node applies the conditions of `depends_on` only to a new pod. */
-function canResume(pod: Pod): boolean {
-  const { metadata, status } = pod;
-  const isLive = !metadata.deletionTimestamp && !isFinalPhase(status?.phase);
-  return isLive && containerIdOf(pod) !== undefined && !metadata.annotations?.[WAIT_FOR];
-}
+const runOf = (pod: Pod): string => `${containerIdOf(pod)} ${runRequestOf(pod)}`;
 
-/** Resolves when no pod shows its old end, which a new dependent would take for a failure. */
-async function resumePods(session: Session, old: readonly Pod[]): Promise<void> {
-  if (old.length === 0) return;
-  const now = new Date(session.clock.wallMs()).toISOString();
-  for (const pod of old) await sendRequest(session, pod, now);
-  const ids = new Set(old.map(containerIdOf));
-  const names = old.map(({ metadata }) => metadata.name).join(", ");
-  await waitForPods(session, `${names} has not started`, (pods) =>
-    pods.every(
-      (pod) => !ids.has(containerIdOf(pod)) || pod.status?.containerStatuses?.[0]?.state?.waiting,
-    ),
-  );
+function canResume(pod: Pod): boolean {
+  return !isFinalPhase(pod.status?.phase) && containerIdOf(pod) !== undefined;
 }
 
 /** A Job is replaced together with its pods. The other controllers replace a deleted pod. */
@@ -272,7 +305,9 @@ async function listEndedPods(
   const { items } = await calls.list(PODS, { namespace, labelSelector: `app=${name}` });
   const pods = items as readonly Pod[]; // The resource determines the type.
   return pods.filter(
-    (pod) => isCurrent(pod) && (isStopRequested(pod) || serviceState(pod, []).kind === "exited"),
+    (pod) =>
+      isCurrent(pod) &&
+      (isStopRequested(pod) || resumptionOf(pod) || serviceState(pod, []).kind === "exited"),
   );
 }
 
@@ -306,10 +341,10 @@ function isFinalPhase(phase: string | undefined): boolean {
 export async function pruneProjectObjects(
   session: Session,
   project: string,
-  kept: readonly ManifestTarget[] = [],
+  kept: readonly KeptObject[] = [],
 ): Promise<void> {
   const { calls, resources } = session;
-  const idOf = ({ resource, namespace = "", name }: ManifestTarget): string =>
+  const idOf = ({ resource, namespace = "", name }: KeptObject): string =>
     [qualifiedResource(resource), namespace, name].join("/");
   const wanted = new Set(kept.map(idOf));
   const listed = resources.listableResources().filter((resource) => {

@@ -39,7 +39,12 @@ import { getServiceImage, readImageVolumes } from "./service-image.ts";
 import { restartApp } from "./verbs/control-containers.ts";
 import { isScheduled } from "./verbs/service-order.ts";
 import { stageFiles } from "./watch/prepare-shared-folders.ts";
-import { recordStagedFiles, stagingKey, reuseUnchangedFiles } from "./watch/reuse-staged-files.ts";
+import {
+  forgetStagedFiles,
+  recordStagedFiles,
+  stagingKey,
+  reuseUnchangedFiles,
+} from "./watch/reuse-staged-files.ts";
 import { effectOf } from "./watch/sync-or-rebuild.ts";
 import { syncPaths } from "./watch/sync-paths.ts";
 import type { EndWatch } from "./watch/watch-path.ts";
@@ -52,6 +57,8 @@ export interface LiveProjectOptions extends CommandContext {
   /** Resolves when the cluster's pod check has passed. */
   readonly podsWork: Promise<void>;
   readonly namespace: string;
+  /** Whether the project has stopped containers, which own the files that they have written. */
+  readonly wasStopped: boolean;
   readonly watchesFiles: boolean;
   /** If false, each container begins with new anonymous volumes. */
   readonly keepsAnonymousVolumes: boolean;
@@ -116,9 +123,9 @@ export class LiveProject {
 
   /** Builds and deploys everything. */
   async start(): Promise<void> {
-    const { dataDir, early, namespace } = this.#options;
+    const { dataDir, early, namespace, wasStopped } = this.#options;
     const kept = this.#project.workloads.map(({ name }) => name);
-    emptyToolFolder(dataDir, SHARED, namespace, kept);
+    if (!wasStopped) emptyToolFolder(dataDir, SHARED, namespace, kept);
     claimToolFolder(dataDir, VOLUMES); // A folder of the user works too, but --reset leaves it.
     await this.#prepareAll(this.#project.workloads, early, { keepsOldImages: false });
     await this.#deploy();
@@ -284,7 +291,7 @@ export class LiveProject {
     if (image) await shareImage?.(image, context);
     const parent = join(dataDir, SHARED, namespace, name);
     const key = stagingKey(workload, { image, withoutRoot, dataDir });
-    const kept = known ? undefined : reuseUnchangedFiles(parent, key);
+    const kept = known ? undefined : reuseUnchangedFiles(parent, key, this.#options.wasStopped);
     // Running containers keep their old folder. The new folder makes the cluster replace them.
     const folder = join(parent, String(this.#shared++));
     const staged = kept ?? (await stageFiles(workload, { ...context, folder }));
@@ -361,6 +368,8 @@ export class LiveProject {
   /** Copies files into the folder that the service's containers share with this machine. */
   #copy({ name }: Workload, rule: WatchRule, paths: readonly string[]): void {
     const { staged = [] } = this.#developments.get(name) ?? {};
+    const { dataDir, namespace } = this.#options;
+    forgetStagedFiles(join(dataDir, SHARED, namespace, name));
     const { needsNewMount, errors } = syncPaths(rule, staged, paths);
     for (const error of errors.slice(0, SHOWN_FILES))
       this.#options.progress.say(`${name}: ${error}`);

@@ -214,6 +214,7 @@ export class ProjectHost {
       podsWork: this.#podCheck.ended,
       timeoutMs: request.timeoutMs,
       shareImage: cluster.shareImage,
+      wasStopped: this.#options.record.runs === "stopped",
       watchesFiles: mode !== "test",
       keepsAnonymousVolumes: mode !== "test",
       announce: (state) => mode === "foreground" && progress.say(`${state}. Ctrl-C stops it.`),

@@ -1,12 +1,14 @@
-/** Removes the containers and objects of a project from its cluster. */
+/** Removes or stops the containers of a project. */
+import { STOP_REQUEST } from "@sagong/addons/annotations";
 import { ifFound, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { followObjects, startDeadline } from "@sagong/client/objects";
-import { CommandError, type Session } from "@sagong/client/session";
-import { listApps, ONE_OFF_LABEL } from "../project/project-apps.ts";
+import { followObjects } from "@sagong/client/objects";
+import { type Session, withTimeout } from "@sagong/client/session";
+import { type App, isRunning, listApps, ONE_OFF_LABEL } from "../project/project-apps.ts";
 import { readProject, writeProject } from "../project/project-records.ts";
-import { pruneProjectObjects } from "./apply-app.ts";
+import { pruneProjectObjects, withConfigs } from "./apply-app.ts";
 import type { ProjectLocation } from "./projects/project-process.ts";
+import { containerIdOf, currentPods, listPods, sendRequest } from "./verbs/project-pods.ts";
 
 /** Maximum time for containers to end. Their own limit is usually ten seconds. */
 const END_LIMIT_MS = 120_000;
@@ -17,30 +19,54 @@ export async function removeApp(
   { dataDir, namespace }: ProjectLocation,
   { waits }: { readonly waits: boolean },
 ): Promise<void> {
-  const { calls, clock } = session;
   const record = readProject(dataDir, namespace);
   const apps = await listApps(session, record.label);
-  const oneOffs = await calls.list(PODS, { labelSelector: `${ONE_OFF_LABEL}=${record.label}` });
-  for (const { metadata } of oneOffs.items) await ifFound(calls.delete(PODS, metadata, {}));
+  await removeOneOffs(session, record.label);
   await pruneProjectObjects(session, record.label);
   writeProject(dataDir, { ...record, runs: undefined, services: [], mounted: [] });
-  if (!waits) return;
+  if (waits) await waitForEnd(session, record.label, apps, () => true);
+}
+
+/** Stops the containers of a Compose project, which keep their files for the next `up`. */
+export async function stopProject(
+  session: Session,
+  { dataDir, namespace }: ProjectLocation,
+): Promise<void> {
+  const record = readProject(dataDir, namespace);
+  const [apps, pods] = await Promise.all([listApps(session, record.label), listPods(session)]);
+  await removeOneOffs(session, record.label);
+  // A workload without a container has no files, and could still create a pod that runs.
+  const kept = apps.filter((app) => currentPods(app, pods).some(containerIdOf));
+  for (const pod of kept.flatMap((app) => pods.filter(app.hasPod)))
+    await sendRequest(session, pod, STOP_REQUEST);
+  // The Services go, too, which frees their ports.
+  await pruneProjectObjects(session, record.label, kept.flatMap(withConfigs));
+  writeProject(dataDir, { ...record, runs: "stopped", services: [] });
+  await waitForEnd(session, record.label, apps, isRunning);
+}
+
+async function removeOneOffs({ calls }: Session, label: string): Promise<void> {
+  const { items } = await calls.list(PODS, { labelSelector: `${ONE_OFF_LABEL}=${label}` });
+  for (const { metadata } of items) await ifFound(calls.delete(PODS, metadata, {}));
+}
+
+async function waitForEnd(
+  session: Session,
+  label: string,
+  apps: readonly App[],
+  isLeft: (pod: Pod) => boolean,
+): Promise<void> {
   const serviceOf = (pod: Pod): string | undefined =>
-    pod.metadata.labels?.[ONE_OFF_LABEL] === record.label
+    pod.metadata.labels?.[ONE_OFF_LABEL] === label
       ? pod.metadata.name
       : apps.find((app) => app.hasPod(pod))?.service;
-  const limit = startDeadline(clock, { ms: END_LIMIT_MS, signal: session.signal });
   let left: readonly string[] = [];
-  try {
-    for await (const found of followObjects(session, PODS, { signal: limit.signal })) {
+  const message = (): string => `${left.join(", ")} has not ended within ${END_LIMIT_MS / 1_000} s`;
+  await withTimeout(session, { ms: END_LIMIT_MS, message }, async (signal) => {
+    for await (const found of followObjects(session, PODS, { signal })) {
       const pods = [...found.values()] as readonly Pod[]; // The resource determines the type.
-      left = pods.flatMap((pod) => serviceOf(pod) ?? []);
+      left = pods.filter(isLeft).flatMap((pod) => serviceOf(pod) ?? []);
       if (left.length === 0) return;
     }
-  } catch (error) {
-    if (!limit.hasPassed()) throw error;
-    throw new CommandError(`${left.join(", ")} has not ended within ${END_LIMIT_MS / 1_000} s`);
-  } finally {
-    limit.cancel();
-  }
+  });
 }

@@ -15,7 +15,7 @@ import {
 import { type ProjectLocation, serveProject } from "./projects/project-process.ts";
 import { withProjectSession } from "./projects/project-session.ts";
 import { prepareClusterOpener, isLastProjectInCluster } from "./projects/shared-cluster.ts";
-import { removeApp } from "./remove-app.ts";
+import { removeApp, stopProject } from "./remove-app.ts";
 import { runTest } from "./run-test.ts";
 
 export interface ForegroundOptions {
@@ -44,7 +44,7 @@ export async function serveInBackground(
   await withProjectHost(place, options, (host) => Promise.race([host.ended, aborted(io.signal)]));
 }
 
-/** Runs the app until Ctrl-C or until its test ends, and then removes the app. */
+/** Runs the app until Ctrl-C or until its test ends, and then ends it. */
 export async function runInForeground(
   {
     cluster,
@@ -60,6 +60,9 @@ export async function runInForeground(
 ): Promise<number> {
   const { io, progress } = context;
   const mode = test === undefined ? "foreground" : "test";
+  // A test leaves no containers of its own, but must not remove those of an earlier command.
+  const keepsContainers =
+    test === undefined || readProject(place.dataDir, place.namespace).runs === "stopped";
   const run = async (host: ProjectHost): Promise<number> => {
     if (test !== undefined)
       return runTest(test, { place, answer: await host.up(request, io.signal) }, context);
@@ -76,9 +79,14 @@ export async function runInForeground(
       } finally {
         await host.close();
         if (io.signal.aborted) io.err("\n"); // The terminal has printed ^C.
-        // If the cluster keeps running, the containers must end first.
-        await removeApp(session, place, { waits: !isLastProjectInCluster(place) }).catch(
-          (error: unknown) => progress.say(`Cannot remove the app: ${errorText(error)}`),
+        const { isCompose, runs } = readProject(place.dataDir, place.namespace);
+        // If the cluster keeps running, removed containers must end first.
+        const end =
+          keepsContainers && isCompose && runs
+            ? stopProject(session, place)
+            : removeApp(session, place, { waits: !isLastProjectInCluster(place) });
+        await end.catch((error: unknown) =>
+          progress.say(`Cannot stop the app: ${errorText(error)}`),
         );
       }
     },

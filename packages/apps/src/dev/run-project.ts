@@ -9,6 +9,7 @@ import {
   getOrCreateProject,
   findProject,
   FIRST_NAMESPACE,
+  isStarted,
   listProjects,
   readProject,
 } from "../project/project-records.ts";
@@ -57,7 +58,7 @@ export async function runProject(options: DevOptions, context: CommandContext): 
   if (options.reset && !options.resetAll) checkOnlyProject(project, dataDir);
   if (options.reset || options.resetAll) await deleteClusterData(dataDir, context);
   // The ports of a project that runs already are checked by its process.
-  if ((isDetached || test !== undefined) && findProject(dataDir, project)?.runs === undefined)
+  if ((isDetached || test !== undefined) && !isStarted(findProject(dataDir, project)))
     await checkFreePorts(requestedPorts(project));
   const other = processOf(project, dataDir);
   if (isDetached || (other && test !== undefined)) {
@@ -127,7 +128,7 @@ export async function startDetached(
       });
       return { place, answer: answer as UpResponse }; // The request determines the type.
     } catch (error) {
-      if (isFirst && readProject(dataDir, place.namespace).runs === undefined) {
+      if (isFirst && !isStarted(readProject(dataDir, place.namespace))) {
         await endProjectProcess(place, { clock, signal: new AbortController().signal });
         await leaveCluster(cluster, place, context);
       }

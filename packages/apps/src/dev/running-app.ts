@@ -3,7 +3,7 @@
  * and the logs of all services. All reports are based on one watch of the pods.
  */
 import { isDeepStrictEqual } from "node:util";
-import { serviceState } from "@sagong/addons/annotations";
+import { isStopRequested, resumptionOf, serviceState } from "@sagong/addons/annotations";
 import { PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { delay, errorText, hostAndPort } from "@sagong/base";
@@ -80,7 +80,9 @@ export class RunningApp {
       signal: session.signal,
       isWanted: (pod) => {
         const app = log && this.#appOf(pod);
-        if (!app) return false;
+        // The log of a stopped container belongs to an earlier command.
+        if (!app?.isCurrent(pod) && isStopRequested(pod)) return false;
+        if (!app || resumptionOf(pod)) return false;
         return shown.length === 0 || shown.includes(app.name) || shown.includes(app.service);
       },
       show: ({ pod, namespace }, line) => log?.show(this.#nameOf(namespace, pod), line),

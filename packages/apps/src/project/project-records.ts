@@ -50,8 +50,8 @@ export interface ProjectRecord {
   readonly mounted?: readonly string[] | undefined;
   /** Whether the project may have stored anonymous volumes since its last `down`. */
   readonly hasAnonymousVolumes?: boolean | undefined;
-  /** The way the project was started. Undefined if it has no objects in the cluster. */
-  readonly runs?: "foreground" | "background" | undefined;
+  /** The way the project was started, or `stopped` after Ctrl-C. Undefined if it has no objects in the cluster. */
+  readonly runs?: "foreground" | "background" | "stopped" | undefined;
   readonly isCompose?: boolean | undefined;
   /** The services that were started. */
   readonly services: readonly string[];
@@ -65,6 +65,12 @@ const PROJECTS = "dev-projects";
 const ID_LENGTH = 12;
 /** Leaves room for a number at the end of a namespace. */
 const NAME_LENGTH_MAX = 58;
+
+export function isStarted(
+  record: ProjectRecord | undefined,
+): record is ProjectRecord & { readonly runs: "foreground" | "background" } {
+  return record?.runs !== undefined && record.runs !== "stopped";
+}
 
 /** Path of one of a project's files, for example the one with the extension `log`. */
 export function projectFile(dataDir: string, namespace: string, extension: string): string {

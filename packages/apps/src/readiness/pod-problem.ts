@@ -1,5 +1,5 @@
 /** Recognizes pods that will not become ready without the user's help. Pure. */
-import { healthOf, isStopRequested } from "@sagong/addons/annotations";
+import { healthOf, isStopRequested, resumptionOf } from "@sagong/addons/annotations";
 import type { Pod } from "@sagong/api/gen/core-v1";
 
 export type PodProblem =
@@ -19,6 +19,7 @@ const ON_ITS_WAY = ["ContainerCreating", "PodInitializing", ""];
 export function podReadinessProblem(pod: Pod): PodProblem | undefined {
   if (isStopRequested(pod)) return undefined;
   const { status = {}, spec } = pod;
+  if (resumptionOf(pod) && !status.containerStatuses?.[0]?.state?.waiting) return undefined;
   const { conditions = [], containerStatuses = [], initContainerStatuses = [] } = status;
   const scheduled = conditions.find(({ type }) => type === "PodScheduled");
   if (scheduled?.reason === "Unschedulable") return { kind: "unschedulable" };

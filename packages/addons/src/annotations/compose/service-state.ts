@@ -6,7 +6,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, isReady } from "@sagong/api/types";
 import { healthOf } from "./health-check-annotation.ts";
 import { restartPolicyOf } from "./restart-policy-annotation.ts";
-import { isStopRequested } from "./run-request-annotation.ts";
+import { isStopRequested, resumptionOf } from "./run-request-annotation.ts";
 import { pendingWorkloadsOf, type AwaitedWorkload } from "./wait-for-annotation.ts";
 
 /**
@@ -79,7 +79,7 @@ export function hasFinished(pod: Pod): boolean {
 /** Whether the pod's program runs or has run. */
 export function hasStarted(pod: Pod): boolean {
   const { phase = "Pending" } = pod.status ?? {};
-  return phase !== "Pending" && !isStartError(pod);
+  return phase !== "Pending" && !isStartError(pod) && !resumptionOf(pod);
 }
 
 /** Returns the entries of `awaited` that will never be satisfied for `pod`, with the reasons. */
@@ -99,6 +99,7 @@ function mainContainerState(pod: Pod): ServiceState {
     const code = pod.status?.phase === "Succeeded" ? 0 : KILLED_CODE;
     return { kind: "exited", exitCode: terminated?.exitCode ?? code };
   }
+  if (resumptionOf(pod) && !waiting) return { kind: "starting", isRunning: false };
   // With the annotation, the node reports a container that will restart as waiting.
   if (terminated)
     return { kind: restartPolicyOf(pod) ? "exited" : "restarting", exitCode: terminated.exitCode };
@@ -214,6 +215,7 @@ function worstFailure(awaited: AwaitedWorkload, pods: readonly Pod[]): DirectFai
 }
 
 function failureOf({ name, condition }: AwaitedWorkload, pod: Pod): DirectFailure | undefined {
+  if (resumptionOf(pod)) return undefined;
   const because = (reason: string): DirectFailure => ({ failure: { service: name, reason, pod } });
   const state = mainContainerState(pod);
   // Without the annotation, a Job may try again with another pod.
@@ -229,8 +231,9 @@ function failureOf({ name, condition }: AwaitedWorkload, pod: Pod): DirectFailur
   return { ...because("was unhealthy at its start"), untilMs: health.sinceMs ?? 0 };
 }
 
-function creationMs({ metadata }: Pod): number {
-  return Date.parse(metadata.creationTimestamp ?? "");
+/** A pod that is resumed counts as new. */
+function creationMs(pod: Pod): number {
+  return resumptionOf(pod)?.sinceMs ?? Date.parse(pod.metadata.creationTimestamp ?? "");
 }
 
 function isConditionMet({ condition }: AwaitedWorkload, pods: readonly Pod[]): boolean {

@@ -3,6 +3,7 @@
  * migrate=complete, cache=ready?`. Pure.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { resumptionOf } from "./run-request-annotation.ts";
 
 export const WAIT_FOR = "sagong.dev/wait-for";
 
@@ -46,8 +47,10 @@ export function waitForText(awaited: readonly AwaitedWorkload[]): string {
     .join(",");
 }
 
-export function isWaitingForWorkloads({ spec }: Pod): boolean {
-  return (spec?.schedulingGates ?? []).some(({ name }) => name === WAIT_FOR);
+export function isWaitingForWorkloads(pod: Pod): boolean {
+  const resumption = resumptionOf(pod);
+  if (resumption) return resumption.step !== "start";
+  return (pod.spec?.schedulingGates ?? []).some(({ name }) => name === WAIT_FOR);
 }
 
 /**

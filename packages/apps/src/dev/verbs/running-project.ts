@@ -5,7 +5,12 @@ import { CommandError } from "@sagong/client/session";
 import type { CommandContext } from "@sagong/orchestrator/parts";
 import { loadProject, type ProjectSelection, projectFolder } from "../../project/load-project.ts";
 import { listApps } from "../../project/project-apps.ts";
-import { findProject, listProjects, type ProjectRecord } from "../../project/project-records.ts";
+import {
+  findProject,
+  isStarted,
+  listProjects,
+  type ProjectRecord,
+} from "../../project/project-records.ts";
 import { withProjectSession } from "../projects/project-session.ts";
 import { isClusterRunning } from "../projects/shared-cluster.ts";
 import type { RunningProject } from "./project-pods.ts";
@@ -43,12 +48,16 @@ export async function withRunningProject<T>(
   const { dataDir } = choice;
   const { io } = context;
   const record = await findRecord(choice, io);
-  if (!record?.runs || !(await isClusterRunning(dataDir, context))) return undefined;
+  if (!isStarted(record) || !(await isClusterRunning(dataDir, context))) return undefined;
   return withProjectSession({ dataDir, namespace: record.namespace }, io, async (whole) => {
     const signal = AbortSignal.any([whole.signal, io.signal]);
     const session = { ...whole, signal, calls: whole.calls.withSignal(signal) };
-    const { label } = record;
-    return work({ session, label, apps: await listApps(session, label), isDeployed: false });
+    const { label, services } = record;
+    // The other services have stopped with an earlier command, and only `up` publishes their ports.
+    const apps = (await listApps(session, label)).filter(
+      ({ isCompose, service }) => !isCompose || services.includes(service),
+    );
+    return work({ session, label, apps, isDeployed: false });
   });
 }
 

@@ -1,7 +1,7 @@
 /**
  * Lets a later start reuse the files that an earlier start unpacked for a service. The files are
- * reused only if their sources are the same, and if no container and no sync has changed them
- * since.
+ * reused only if their sources are the same, and if no sync has changed them since. The
+ * changes of a container stay only as long as that container.
  */
 import { createHash } from "node:crypto";
 import {
@@ -10,6 +10,7 @@ import {
   readFileSync,
   realpathSync,
   renameSync,
+  rmSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
@@ -69,17 +70,24 @@ export function recordStagedFiles(
   renameSync(`${path}.tmp`, path);
 }
 
+export function forgetStagedFiles(parent: string): void {
+  rmSync(join(parent, RECORD), { force: true });
+}
+
 /** Returns the files in the service's folder that can be used again, and deletes all others. */
 export function reuseUnchangedFiles(
   parent: string,
   key: string,
+  hasContainer: boolean = false,
 ): readonly StagedFiles[] | undefined {
   const path = join(parent, RECORD);
   // The file is empty if the machine crashed before its content reached the disk.
   const text = ifPresent(() => readFileSync(path, "utf8")) || "{}";
   const { key: own, folder = "", stats, staged } = JSON.parse(text) as Partial<StagingRecord>; // This module has written it.
   const isSame =
-    own === key && dirname(folder) === parent && stats !== undefined && stats === statsOf(folder);
+    own === key &&
+    dirname(folder) === parent &&
+    (hasContainer || (stats !== undefined && stats === statsOf(folder)));
   for (const name of ifPresent(() => readdirSync(parent)) ?? []) {
     const entry = join(parent, name);
     if (!isSame || (entry !== folder && entry !== path)) removeFolder(entry);
