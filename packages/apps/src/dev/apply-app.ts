@@ -23,9 +23,8 @@ import {
   type Resource,
   SECRETS,
 } from "@sagong/api";
-import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
-import { configNames } from "@sagong/api/types";
+import { configNames, hasEnded } from "@sagong/api/types";
 import { escapeLine } from "@sagong/base";
 import {
   dataKindOf,
@@ -38,7 +37,7 @@ import {
 import { CommandError, type Session } from "@sagong/client/session";
 import { applyPlan, type PlanWriter } from "../project/apply-plan.ts";
 import { findPlanLosses } from "../project/find-plan-losses.ts";
-import { objectName, replicasOf } from "../project/object-kinds.ts";
+import { isFinished, objectName, replicasOf } from "../project/object-kinds.ts";
 import { handOverVolumes } from "../project/handover/hand-over-volumes.ts";
 import { deletionOf, planProject, type PlanStep } from "../project/plan-project.ts";
 import { templateOf, withTemplateAnnotations } from "../project/pod-template.ts";
@@ -215,7 +214,7 @@ async function applyStage(
 const runOf = (pod: Pod): string => `${containerIdOf(pod)} ${runRequestOf(pod)}`;
 
 function canResume(pod: Pod): boolean {
-  return !isFinalPhase(pod.status?.phase) && containerIdOf(pod) !== undefined;
+  return !hasEnded(pod) && containerIdOf(pod) !== undefined;
 }
 
 /** A Job is replaced together with its pods. The other controllers replace a deleted pod. */
@@ -292,7 +291,7 @@ async function planStep(
   const step = { object, target: { ...target, object }, ended, resumed };
   if (!live) return { ...step, action: "create" };
   // A Job's status lags a moment behind its pod's status.
-  const isOver = hasEnded(target, live) || (type === "jobs.batch" && ended.length > 0);
+  const isOver = isFinished(live) || (type === "jobs.batch" && ended.length > 0);
   if (runsAgain && isOver) return { ...step, action: "replace" };
   return { ...step, action: isData ? "update" : "force" };
 }
@@ -321,20 +320,6 @@ async function resetScale(
   if (replicas === actual) return applied;
   const patch = { spec: { replicas } };
   return calls.patch(resource, keyIn(namespace, { resource, name }), { type: "merge", patch });
-}
-
-/** Whether the object is a Job or a pod that has run to its end. */
-function hasEnded({ resource }: ManifestTarget, object: KubeObject): boolean {
-  if (!["jobs.batch", "pods"].includes(qualifiedResource(resource))) return false;
-  const { status } = object as Job | Pod; // The resource determines the type.
-  const isOver = (status?.conditions ?? []).some(
-    (one) => ["Complete", "Failed"].includes(one.type) && one.status === "True",
-  );
-  return isOver || (status !== undefined && "phase" in status && isFinalPhase(status.phase));
-}
-
-function isFinalPhase(phase: string | undefined): boolean {
-  return phase === "Succeeded" || phase === "Failed";
 }
 
 /** Deletes the project's objects, except objects in `kept` and objects that hold data. */

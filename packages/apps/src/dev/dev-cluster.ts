@@ -37,7 +37,7 @@ export interface DevCluster {
   readonly release?: () => void;
 }
 
-interface ClusterChoice {
+export interface ClusterChoice {
   readonly dataDir: string;
   /** Default: the offset of the last start. A new cluster gets an offset whose ports are free. */
   readonly portOffset?: number | undefined;

@@ -2,13 +2,18 @@
 import { STOP_REQUEST } from "@sagong/addons/annotations";
 import { ifFound, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { followObjects } from "@sagong/client/objects";
 import { type Session, withTimeout } from "@sagong/client/session";
 import { type App, isRunning, listApps, ONE_OFF_LABEL } from "../project/project-apps.ts";
 import { readProject, writeProject } from "../project/project-records.ts";
 import { pruneProjectObjects, withConfigs } from "./apply-app.ts";
 import type { ProjectLocation } from "./projects/project-process.ts";
-import { containerIdOf, currentPods, listPods, sendRequest } from "./verbs/project-pods.ts";
+import {
+  containerIdOf,
+  currentPods,
+  followPods,
+  listPods,
+  sendRequest,
+} from "./verbs/project-pods.ts";
 
 /** Maximum time for containers to end. Their own limit is usually ten seconds. */
 const END_LIMIT_MS = 120_000;
@@ -63,8 +68,7 @@ async function waitForEnd(
   let left: readonly string[] = [];
   const message = (): string => `${left.join(", ")} has not ended within ${END_LIMIT_MS / 1_000} s`;
   await withTimeout(session, { ms: END_LIMIT_MS, message }, async (signal) => {
-    for await (const found of followObjects(session, PODS, { signal })) {
-      const pods = [...found.values()] as readonly Pod[]; // The resource determines the type.
+    for await (const pods of followPods({ ...session, signal })) {
       left = pods.filter(isLeft).flatMap((pod) => serviceOf(pod) ?? []);
       if (left.length === 0) return;
     }

@@ -4,16 +4,10 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { isStopRequested, resumptionOf, serviceState } from "@sagong/addons/annotations";
-import { PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { delay, errorText, hostAndPort } from "@sagong/base";
 import { type Activity, errStyleOf, withActivity } from "@sagong/base/terminal";
-import {
-  createStabilityCheck,
-  followObjects,
-  ObjectError,
-  waitUntilReady,
-} from "@sagong/client/objects";
+import { createStabilityCheck, ObjectError, waitUntilReady } from "@sagong/client/objects";
 import { LogFollower, type Session } from "@sagong/client/session";
 import type { App } from "../project/project-apps.ts";
 import { judgeReadiness } from "../readiness/judge-readiness.ts";
@@ -27,6 +21,7 @@ import { type GrantedPort, portAddresses } from "./port-addresses.ts";
 import type { PortWishes } from "./port-wishes.ts";
 import { PublishedPorts } from "./published-ports.ts";
 import { ReportedFailures } from "./shown-causes.ts";
+import { followPods } from "./verbs/project-pods.ts";
 
 export interface RunningAppOptions {
   /** Prints a sentence for the user. */
@@ -92,9 +87,9 @@ export class RunningApp {
 
   /** Follows pods and logs until the session's signal is aborted. */
   async followPodsAndLogs(): Promise<void> {
-    const { signal, clock } = this.#session;
-    for await (const found of followObjects(this.#session, PODS, { signal })) {
-      this.#pods = [...found.values()] as readonly Pod[]; // The resource determines the type.
+    const { clock } = this.#session;
+    for await (const pods of followPods(this.#session)) {
+      this.#pods = pods;
       const [known, nowMs] = [this.#appearedAtMs, clock.monotonicMs()];
       this.#appearedAtMs = new Map(
         this.#pods.map(({ metadata: { uid = "" } }) => [uid, known.get(uid) ?? nowMs]),

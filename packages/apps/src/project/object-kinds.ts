@@ -5,8 +5,9 @@ import type {
   StatefulSet,
   StatefulSetPersistentVolumeClaimRetentionPolicy,
 } from "@sagong/api/gen/apps-v1";
-import type { CronJob } from "@sagong/api/gen/batch-v1";
+import type { CronJob, Job } from "@sagong/api/gen/batch-v1";
 import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
+import { hasEnded } from "@sagong/api/types";
 import { dataKindOf, deletesClaims } from "@sagong/client/objects";
 import { templateOf } from "./pod-template.ts";
 
@@ -76,6 +77,16 @@ export function templateClaimNames(object: KubeObject): readonly string[] {
       { length: replicas },
       (_unused, at) => `${metadata.name}-${object.metadata.name}-${(ordinals?.start ?? 0) + at}`,
     ),
+  );
+}
+
+/** Whether the object is a Job or a pod that has run to its end. The kind determines the type. */
+export function isFinished(object: KubeObject): boolean {
+  if (groupKind(object) === "Pod") return hasEnded(object as Pod);
+  if (groupKind(object) !== "Job.batch") return false;
+  const { conditions = [] } = (object as Job).status ?? {};
+  return conditions.some(
+    (one) => ["Complete", "Failed"].includes(one.type) && one.status === "True",
   );
 }
 

@@ -2,7 +2,6 @@
  * Restarts, stops, starts and scales released services, under the Lease of releases. Copies and
  * schedules are applied as a release applies them, so the next release restores the file's values.
  */
-import { randomUUID } from "node:crypto";
 import { isStopRequested } from "@sagong/addons/annotations";
 import type { KubeObject } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -15,9 +14,9 @@ import { isScheduled } from "../../dev/verbs/service-order.ts";
 import { replicasOf } from "../../project/object-kinds.ts";
 import { isRunning } from "../../project/project-apps.ts";
 import { checkUnkeptFiles } from "../release/check-unkept-files.ts";
-import { DeployLease } from "../release/deploy-lease.ts";
 import { secretValues } from "../release/describe-changes.ts";
 import { explainFailure, RolloutError } from "../release/explain-failure.ts";
+import { withLease } from "../release/offer-release.ts";
 import { type ReleaseContext, runStage, type StageContext } from "../release/run-stage.ts";
 import { type ControlRequest, type ControlStep, planControl } from "./plan-control.ts";
 import { readReleasedProject, type ReleasedService } from "./released-services.ts";
@@ -31,10 +30,8 @@ export async function controlServices(
   const interruptible = withSignal(context.session, interrupt);
   // A mistake shows before the wait for the Lease, which also needs an existing namespace.
   planControl(request, (await readReleasedProject(interruptible)).apps);
-  const holder = `sagong deploy ${request.verb} (${randomUUID().slice(0, 8)})`;
-  const lease = await DeployLease.acquire(context.session, { holder, say, signal: interrupt });
-  try {
-    const session = withSignal(interruptible, lease.signal);
+  await withLease(`sagong deploy ${request.verb}`, context, async (leased) => {
+    const session = withSignal(leased.session, interrupt);
     const { apps, release, unfinished } = await readReleasedProject(session);
     if (unfinished)
       throw new CommandError(
@@ -57,18 +54,13 @@ export async function controlServices(
       steps.flatMap((step) => endingPods(step, pods)),
     );
     if (steps.length === 0) say(`There is nothing to ${request.verb}.`);
-    const leased = { ...context, session, checkLease: () => lease.check() };
     for (const step of steps) {
-      const result = await runStep(step, leased).catch((error: unknown) =>
+      const result = await runStep(step, { ...leased, session }).catch((error: unknown) =>
         throwWithCause(session, error, release.content.objects),
       );
       say(escapeLine(`${step.app.service} ${result}`));
     }
-  } catch (error) {
-    throw lease.signal.aborted ? lease.signal.reason : error;
-  } finally {
-    await lease.release();
-  }
+  });
 }
 
 /** The controller chooses the copies that a lower number ends, so all of them count. */

@@ -6,14 +6,15 @@
  *    pods with the files. Until then, the stopped pod keeps them.
  */
 import { randomUUID } from "node:crypto";
-import { RUN_REQUEST, STOP_REQUEST } from "@sagong/addons/annotations";
-import { isApiError, keyOf, type KubeObject, PODS, type Stored } from "@sagong/api";
+import { STOP_REQUEST } from "@sagong/addons/annotations";
+import { isApiError, type KubeObject, PODS, type Stored } from "@sagong/api";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import { CommandError, type Session } from "@sagong/client/session";
 import type { ClaimMount } from "@sagong/compose";
+import { sendRequest } from "../../dev/verbs/project-pods.ts";
 import { podTemplateOf, replicasOf, withPodTemplate } from "../../project/object-kinds.ts";
 import { askNode } from "../backups/node-requests.ts";
 import { poll } from "../backups/restore-volumes.ts";
@@ -79,14 +80,8 @@ export async function carryVolumes(
   context: ReleaseContext,
 ): Promise<void> {
   const { session, say, timeoutMs, checkLease } = context;
-  const { calls } = session;
   const { workload, paths, pod } = carry;
   const interruptible = withInterrupt(context);
-  const request = (value: string) =>
-    calls.patch(PODS, keyOf(pod), {
-      type: "merge",
-      patch: { metadata: { annotations: { [RUN_REQUEST]: value } } },
-    });
   const mounts = carriedMounts(carry, objects);
   const releases = await listReleases(session);
   const current = currentRelease(releases);
@@ -97,7 +92,7 @@ export async function carryVolumes(
   const amended = { ...current, content: withClaims(current.content, mounts, objects) };
   const node = pod.spec?.nodeName ?? "";
   say(`Stopping ${workload}, to move ${paths.join(", ")} into a volume on ${node}`);
-  await request(STOP_REQUEST);
+  await sendRequest(session, pod, STOP_REQUEST);
   try {
     for (const claim of claimsOf(mounts, objects)) {
       const { path } = mounts.find((one) => one.claim === claim.metadata.name) ?? {};
@@ -113,7 +108,7 @@ export async function carryVolumes(
     }
     checkLease();
   } catch (error) {
-    await request(randomUUID());
+    await sendRequest(session, pod, randomUUID());
     throw error;
   }
   // A write that seems to fail may have succeeded. The copy stays stopped, or its next files would be lost.

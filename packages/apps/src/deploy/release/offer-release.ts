@@ -52,7 +52,7 @@ export async function offerRelease(session: Session, offer: ReleaseOffer): Promi
     // A member of a team may not read the team's namespace object.
     if (!isApiError(error, "AlreadyExists", "Forbidden")) throw error;
   });
-  return withLease(session, offer, async (context) => {
+  return withLease(release.author, { ...offer, session }, async (context) => {
     const stored = await listReleases(context.session);
     if (versionOf(stored) !== versionOf(releases))
       throw new CommandError(
@@ -92,12 +92,13 @@ export async function confirm({ io }: Session, say: ReleaseOffer["say"]): Promis
   return isAgreed;
 }
 
-async function withLease<T>(
-  session: Session,
-  { release, say, interrupt, timeoutMs }: ReleaseOffer,
+/** The session of `work` ends if the Lease is lost. `name` tells others who holds it. */
+export async function withLease<T>(
+  name: string,
+  { session, say, interrupt, timeoutMs }: Omit<ReleaseContext, "checkLease">,
   work: (context: ReleaseContext) => Promise<T>,
 ): Promise<T> {
-  const holder = `${release.author} (${randomUUID().slice(0, 8)})`;
+  const holder = `${name} (${randomUUID().slice(0, 8)})`;
   const lease = await DeployLease.acquire(session, { holder, say, signal: interrupt });
   const checkLease = (): void => lease.check();
   try {

@@ -4,18 +4,13 @@
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import type { HostProcessPolicy } from "@sagong/node/runtime";
 import { ContainerCluster, type ContainerFlags } from "@sagong/orchestrator/in-container";
-import {
-  clusterProcess,
-  type CommandContext,
-  type NetworkKind,
-  withStartTurn,
-} from "@sagong/orchestrator/parts";
+import { clusterProcess, type CommandContext, withStartTurn } from "@sagong/orchestrator/parts";
 import type { DevProject } from "../../project/load-project.ts";
 import { listProjects, projectFile } from "../../project/project-records.ts";
 import {
   checkNetwork,
+  type ClusterChoice,
   type DevCluster,
   openCluster,
   ignoredPortOffsetWarning,
@@ -23,14 +18,7 @@ import {
 import { prepareContainerOpener } from "../dev-in-container.ts";
 import { findProjectProcess, type ProjectLocation } from "./project-process.ts";
 
-export interface ClusterOptions extends ContainerFlags {
-  readonly dataDir: string;
-  readonly portOffset?: number | undefined;
-  readonly network?: NetworkKind | undefined;
-  readonly hostProcesses?: HostProcessPolicy | undefined;
-  /** Whether a newly started cluster outlives this program. */
-  readonly isDetached: boolean;
-}
+export interface ClusterOptions extends ClusterChoice, ContainerFlags {}
 
 /** Asks the user any questions, and then resolves with the function that opens the cluster. */
 export async function prepareClusterOpener(

@@ -76,9 +76,18 @@ export function waitForPods(
 ): Promise<void> {
   const message = (): string => `${failure} within ${TIMEOUT_MS / 1_000} s`;
   return withTimeout(session, { ms: TIMEOUT_MS, message }, async (signal) => {
-    for await (const found of followObjects(session, PODS, { namespace, signal }))
-      if (isDone([...found.values()] as readonly Pod[])) return; // The resource determines the type.
+    for await (const pods of followPods({ ...session, signal }, namespace))
+      if (isDone(pods)) return;
   });
+}
+
+/** Yields all pods after each change, until the session ends. Default: those of all namespaces. */
+export async function* followPods(
+  session: Session,
+  namespace?: string,
+): AsyncGenerator<readonly Pod[]> {
+  for await (const found of followObjects(session, PODS, { namespace, signal: session.signal }))
+    yield [...found.values()] as readonly Pod[]; // The resource determines the type.
 }
 
 export async function sendRequest({ calls }: Session, pod: Pod, request: string): Promise<void> {

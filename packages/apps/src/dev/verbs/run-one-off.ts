@@ -4,12 +4,13 @@ import { ifFound, PODS } from "@sagong/api";
 import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { errorText, sleep } from "@sagong/base";
 import { printError } from "@sagong/base/terminal";
-import { followObjects, type LogSource, type PodCommand } from "@sagong/client/objects";
+import type { LogSource, PodCommand } from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
 import { CommandError, type Session, withSignal } from "@sagong/client/session";
 import { isRunning } from "../../project/project-apps.ts";
 import { podProblemText, podReadinessProblem } from "../../readiness/pod-problem.ts";
 import { type OneOffOptions, oneOffPod } from "./one-off-pod.ts";
+import { followPods } from "./project-pods.ts";
 
 export interface OneOffRun
   extends Omit<OneOffOptions, "namespace" | "label">, Pick<PodCommand, "stdout" | "stderr"> {
@@ -93,9 +94,7 @@ async function waitForPod<T>(
   { name, service }: { readonly name: string; readonly service: string },
   read: (pod: Pod, pods: readonly Pod[]) => T | undefined,
 ): Promise<T> {
-  const { namespace, signal } = session;
-  for await (const found of followObjects(session, PODS, { namespace, signal })) {
-    const pods = [...found.values()] as readonly Pod[]; // The resource determines the type.
+  for await (const pods of followPods(session, session.namespace)) {
     const pod = pods.find(({ metadata }) => metadata.name === name);
     if (!pod) break;
     const result = read(pod, pods);

@@ -1,14 +1,13 @@
 /** Prints the logs of services. */
 import { serviceState } from "@sagong/addons/annotations";
-import { isApiError, PODS } from "@sagong/api";
+import { isApiError } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
 import { EXIT_FAILURE, EXIT_OK, printError } from "@sagong/base/terminal";
-import { followObjects } from "@sagong/client/objects";
 import { LogFollower } from "@sagong/client/session";
 import { listApps } from "../../project/project-apps.ts";
 import { AppLog } from "../app-log.ts";
-import { chooseApps, podNamespace, type RunningProject } from "./project-pods.ts";
+import { chooseApps, followPods, podNamespace, type RunningProject } from "./project-pods.ts";
 
 export interface LogOptions {
   readonly follow: boolean;
@@ -46,11 +45,7 @@ export async function showLogs(
       exitCode = EXIT_FAILURE;
     },
   });
-  for await (const found of followObjects(session, PODS, {
-    namespace: podNamespace(project),
-    signal,
-  })) {
-    const pods = [...found.values()] as readonly Pod[]; // The resource determines the type.
+  for await (const pods of followPods(session, podNamespace(project))) {
     const own = apps.flatMap(({ service, hasPod }) =>
       pods.filter(hasPod).map((pod) => ({ service, pod })),
     );

@@ -10,10 +10,15 @@
 import type { KubeObject } from "@sagong/api";
 import type { Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Job } from "@sagong/api/gen/batch-v1";
-import type { Pod } from "@sagong/api/gen/core-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import { deletesClaims, lastApplied } from "@sagong/client/objects";
-import { claimRetentionOf, isWorkload, objectId, podTemplateOf } from "../object-kinds.ts";
+import {
+  claimRetentionOf,
+  isFinished,
+  isWorkload,
+  objectId,
+  podTemplateOf,
+} from "../object-kinds.ts";
 import type { PlanStep } from "../plan-project.ts";
 import { ONE_OFF_LABEL } from "../project-apps.ts";
 import { writtenPlaces } from "./written-places.ts";
@@ -139,18 +144,12 @@ function changeSpec(workload: KubeObject, fields: object): PlanStep {
 
 /** Whether a pod may have a process, or a controller may create a pod. The kind determines the type. */
 function isActive(object: KubeObject): boolean {
-  if (object.kind === "Pod")
-    return !["Succeeded", "Failed"].includes((object as Pod).status?.phase ?? "");
   if (SCALABLE.includes(object.kind ?? "")) {
     const { metadata, spec, status } = object as StatefulSet;
     const isSeen = status?.observedGeneration === metadata.generation;
     return spec?.replicas !== 0 || !isSeen || (status?.replicas ?? 0) > 0;
   }
-  const { spec, status } = object as Job;
-  const hasEnded = status?.conditions?.some(
-    (one) => ["Complete", "Failed"].includes(one.type) && one.status === "True",
-  );
-  return !spec?.suspend && !hasEnded;
+  return !(object as Job).spec?.suspend && !isFinished(object);
 }
 
 /** The topmost object that still names a built-in controller has lost it, and is about to follow. */
