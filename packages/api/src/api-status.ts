@@ -91,6 +91,16 @@ export function ifFound<T>(request: Promise<T>): Promise<T | undefined> {
   return ignoreApiError(request, "NotFound");
 }
 
+/** The result of a write, or undefined if the object is gone, was replaced or has changed. */
+export function ifUnchanged<T>(request: Promise<T>): Promise<T | undefined> {
+  return ignoreApiError(request, "NotFound", "Conflict");
+}
+
+/** The result of a creation, or undefined if the object exists already. */
+export function ifNew<T>(request: Promise<T>): Promise<T | undefined> {
+  return ignoreApiError(request, "AlreadyExists");
+}
+
 /** The result of a request, or undefined if it fails for one of the reasons. Default: all reasons. */
 export async function ignoreApiError<T>(
   request: Promise<T>,

@@ -13,6 +13,8 @@ export {
   HISTORY_START,
   forbidden,
   ifFound,
+  ifNew,
+  ifUnchanged,
   ignoreApiError,
   internalError,
   invalid,

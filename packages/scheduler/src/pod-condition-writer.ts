@@ -11,7 +11,7 @@
  *     for the version that was checked.
  */
 import { setMaxListeners } from "node:events";
-import { isApiError, keyOf, keyText, PODS } from "@sagong/api";
+import { ifFound, keyOf, keyText, PODS } from "@sagong/api";
 import type { Pod, PodCondition } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import type { Clock, Logger } from "@sagong/base";
@@ -98,11 +98,8 @@ export class PodConditionWriter {
       const patch = { metadata: { resourceVersion: pod.metadata.resourceVersion }, status };
       const { signal } = this.#closing;
       const options = { type: "strategic-merge", subresource: "status", signal } as const;
-      try {
-        await client.patch(PODS, keyOf(pod), patch, options);
-      } catch (error) {
-        if (!isApiError(error, "NotFound")) throw error; // After a Conflict the queue retries with the new version.
-      }
+      // After a Conflict the queue retries with the new version.
+      await ifFound(client.patch(PODS, keyOf(pod), patch, options));
     }
     if (this.#pending.get(key) === wanted) this.#pending.delete(key);
   }

@@ -110,9 +110,7 @@ function groupByDomain<T>(
   const domains = new Map<Value, PlainMap>();
   for (const [name, value] of Object.entries(named)) {
     const [last = "", domain = driver] = name.split("/").toReversed();
-    const inside = domains.get(domain) ?? new PlainMap(new Map());
-    inside.insert(last, read(value));
-    domains.set(domain, inside);
+    domains.getOrInsertComputed(domain, () => new PlainMap(new Map())).insert(last, read(value));
   }
   return new Domains(domains);
 }

@@ -27,8 +27,9 @@ export function findConflicts(
   const byVersion = new Map<string, FieldSet>();
   return others.flatMap((entry) => {
     const { written, removed } = changesIn(entry.apiVersion) ?? NO_CHANGES;
-    const changed = byVersion.get(entry.apiVersion) ?? union(written, intersection(unset, removed));
-    byVersion.set(entry.apiVersion, changed);
+    const changed = byVersion.getOrInsertComputed(entry.apiVersion, () =>
+      union(written, intersection(unset, removed)),
+    );
     const both = intersection(entry.fields, changed);
     return [...pathsOf(both)].map((path) => ({ manager: entry, path }));
   });

@@ -23,9 +23,7 @@ export function podTotals(
     for (const container of spec[part] ?? []) {
       lists.set(container, listOf(container));
       for (const name of Object.keys(lists.get(container) ?? {})) {
-        const known = users.get(name) ?? { containers: [], initContainers: [] };
-        known[part].push(container);
-        users.set(name, known);
+        users.getOrInsert(name, { containers: [], initContainers: [] })[part].push(container);
       }
     }
   }

@@ -1,5 +1,5 @@
 /** Plug-ins for writes to missing namespaces: one refuses them, the other creates the namespace. */
-import { isApiError, NAMESPACES, notFound } from "@sagong/api";
+import { ifNew, NAMESPACES, notFound } from "@sagong/api";
 import type { AdmissionPlugin } from "./admission.ts";
 import { readNamespace } from "./read-namespace.ts";
 
@@ -21,11 +21,7 @@ export const NAMESPACE_AUTO_PROVISION: AdmissionPlugin = {
   admit: async ({ kind, object, context }, reader) => {
     const { namespace: name = "" } = object.metadata;
     if (!kind.namespaced || context.dryRun || (await readNamespace(name, reader))) return object;
-    try {
-      await reader.create(NAMESPACES, { metadata: { name } });
-    } catch (error) {
-      if (!isApiError(error, "AlreadyExists")) throw error;
-    }
+    await ifNew(reader.create(NAMESPACES, { metadata: { name } }));
     return object;
   },
 };

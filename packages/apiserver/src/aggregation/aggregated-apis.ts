@@ -4,7 +4,7 @@
  * each APIService that names a service, it regularly checks whether the server answers and what the
  * server serves. Without such APIServices, the only cost is one watch.
  */
-import { isApiError, type Stored } from "@sagong/api";
+import { ifUnchanged, type Stored } from "@sagong/api";
 import type { ApiPriorities, RemoteVersion } from "@sagong/api/discovery";
 import type { APIService, APIServiceCondition } from "@sagong/api/gen/apiregistration-v1";
 import { API_SERVICES, LOCALLY_AVAILABLE } from "@sagong/api/kinds";
@@ -260,15 +260,13 @@ export class AggregatedApis {
       lastTransitionTime,
     };
     const others = conditions.filter((one) => one !== old);
-    try {
-      await writeStatus(client, API_SERVICES, {
+    // If the APIService was deleted or replaced, the informer reports that.
+    await ifUnchanged(
+      writeStatus(client, API_SERVICES, {
         object,
         wanted: { conditions: [...others, condition] },
-      });
-    } catch (error) {
-      // The APIService was deleted or replaced, which the informer reports.
-      if (!isApiError(error, "NotFound", "Conflict")) throw error;
-    }
+      }),
+    );
   }
 
   #notify(): void {

@@ -72,12 +72,12 @@ export class RequestHeaderAuthenticator implements Authenticator {
   }
 
   #isProxy(identity: PeerIdentity, { shownCertificate }: SentRequest): boolean {
-    const known = this.#proxies.get(identity);
-    if (known !== undefined) return known;
-    const isProxy =
-      shownCertificate !== undefined && this.#options.authorities.haveSigned(shownCertificate.raw);
-    this.#proxies.set(identity, isProxy);
-    return isProxy;
+    return this.#proxies.getOrInsertComputed(
+      identity,
+      () =>
+        shownCertificate !== undefined &&
+        this.#options.authorities.haveSigned(shownCertificate.raw),
+    );
   }
 }
 

@@ -10,7 +10,7 @@
  *     resource: its objects stay, and the built-in kind serves them.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { isApiError, keyOf, NO_PAUSE, type Pause, type Stored } from "@sagong/api";
+import { ifUnchanged, isApiError, keyOf, NO_PAUSE, type Pause, type Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
 import {
@@ -229,11 +229,7 @@ async function deleteInstances(
   for (const { object } of items) {
     const { deletionTimestamp, uid } = object.metadata;
     if (deletionTimestamp !== undefined) continue;
-    try {
-      await registry.delete(kind, keyOf(object), { uid }, SERVER_CONTEXT);
-    } catch (error) {
-      if (!isApiError(error, "Conflict", "NotFound")) throw error;
-    }
+    await ifUnchanged(registry.delete(kind, keyOf(object), { uid }, SERVER_CONTEXT));
   }
   return items.length === 0 ? 0 : (await storage.list(prefix)).items.length;
 }

@@ -3,7 +3,7 @@
  * them. Recreates mandatory objects that were deleted. Also updates each schema's condition, which
  * says whether the schema's priority level exists.
  */
-import { isApiError, type KubeObject, type Resource } from "@sagong/api";
+import { ifUnchanged, isApiError, type KubeObject, type Resource } from "@sagong/api";
 import type { FlowSchema, FlowSchemaCondition } from "@sagong/api/gen/flowcontrol-v1";
 import { FLOW_SCHEMA, PRIORITY_LEVEL_CONFIGURATION } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
@@ -74,13 +74,8 @@ async function setCondition(
   const before = schema.status?.conditions?.find(({ type }) => type === condition.type);
   if (before?.status === condition.status && before?.message === condition.message) return;
   const conditions = [{ ...condition, lastTransitionTime: timeText(nowMs) }];
-  try {
-    await client.update(
-      FLOW_SCHEMA,
-      { ...schema, status: { conditions } },
-      { subresource: "status" },
-    );
-  } catch (error) {
-    if (!isApiError(error, "Conflict", "NotFound")) throw error; // The next round reads the new state.
-  }
+  // After a conflict, the next round reads the new state.
+  await ifUnchanged(
+    client.update(FLOW_SCHEMA, { ...schema, status: { conditions } }, { subresource: "status" }),
+  );
 }

@@ -58,8 +58,7 @@ export class QuotaCharger {
       return write([]);
     const { queues } = this.#dependencies;
     const key = resourcePrefix(QUOTAS, namespace);
-    const recent: RecentQuotas = this.#recent.get(key) ?? new Map();
-    this.#recent.set(key, recent);
+    const recent = this.#recent.getOrInsertComputed(key, () => new Map());
     let latest: readonly ResourceQuota[] | undefined;
     const attempt = async (): Promise<
       { readonly written?: KubeObject | undefined } | undefined

@@ -3,7 +3,7 @@
  * The priorities determine the order in which clients see the groups. A custom group version's
  * APIService is deleted together with that version's last resource.
  */
-import { ifFound, isApiError, type ResourceCatalogue } from "@sagong/api";
+import { ifFound, ifNew, type ResourceCatalogue } from "@sagong/api";
 import type { APIService } from "@sagong/api/gen/apiregistration-v1";
 import { API_SERVICES } from "@sagong/api/kinds";
 import type { ObjectClient } from "@sagong/client";
@@ -60,14 +60,8 @@ export async function registerApiServices(
     gone.map(({ metadata: { name } }) => ifFound(client.delete(API_SERVICES, { name }))),
   );
   await Promise.all(
-    missing.map(async (service) => {
-      try {
-        await client.create(API_SERVICES, service);
-      } catch (error) {
-        // Another server in the cluster has already created the APIService.
-        if (!isApiError(error, "AlreadyExists")) throw error;
-      }
-    }),
+    // Another server in the cluster may create them at the same time.
+    missing.map((service) => ifNew(client.create(API_SERVICES, service))),
   );
 }
 

@@ -85,9 +85,7 @@ class YamlChunker {
     const [document] = this.compose([{ type: "document", offset: block.offset, start: [], value }]);
     const node = document?.contents;
     if (!isCollection(node)) return; // The library has reported an error.
-    const earlier = this.cutItems.get(block) ?? [];
-    earlier.push(...node.items);
-    this.cutItems.set(block, earlier);
+    this.cutItems.getOrInsert(block, []).push(...node.items);
     block.offset = node.range[1];
   }
 }

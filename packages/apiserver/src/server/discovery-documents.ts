@@ -241,12 +241,11 @@ export class DiscoveryDocuments {
   }
 
   #render(key: string, make: () => string | Uint8Array): RenderedDocument {
-    const known = this.#rendered.get(key);
-    if (known) return known;
-    const body = make();
-    const etag = createHash("sha256").update(body).digest("hex").slice(0, 32).toUpperCase();
-    this.#rendered.set(key, { body, etag });
-    return { body, etag };
+    return this.#rendered.getOrInsertComputed(key, () => {
+      const body = make();
+      const etag = createHash("sha256").update(body).digest("hex").slice(0, 32).toUpperCase();
+      return { body, etag };
+    });
   }
 }
 

@@ -5,7 +5,7 @@
 import {
   CLUSTER_ROLE_BINDINGS,
   CLUSTER_ROLES,
-  isApiError,
+  ifNew,
   keyOf,
   keyText,
   type KubeObject,
@@ -85,9 +85,5 @@ async function createIfMissing<T extends KubeObject>(
   resource: Resource<T>,
   object: T,
 ): Promise<void> {
-  try {
-    await client.create(resource, object, { isUnread: true });
-  } catch (error) {
-    if (!isApiError(error, "AlreadyExists")) throw error;
-  }
+  await ifNew(client.create(resource, object, { isUnread: true }));
 }

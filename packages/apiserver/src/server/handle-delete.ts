@@ -1,8 +1,8 @@
 /** DELETE of one object, or of all objects that match a selector. */
 import {
   badRequest,
+  ifFound,
   invalidOptions,
-  isApiError,
   keyOf,
   type KubeObject,
   type ObjectKey,
@@ -79,12 +79,8 @@ export async function handleDeleteCollection(call: ResourceCall): Promise<void> 
   });
   for (const object of list.items) {
     if (call.signal.aborted) break;
-    try {
-      await deleteOne(call, keyOf(object), deletion);
-    } catch (error) {
-      // Another client has already deleted the object.
-      if (!isApiError(error, "NotFound")) throw error;
-    }
+    // Another client may have deleted the object already.
+    await ifFound(deleteOne(call, keyOf(object), deletion));
   }
   return sendList(call, list.items, list.metadata);
 }

@@ -41,9 +41,7 @@ export class ReadableKeys {
   /** Infinity if the user may not list the object's type there. */
   firstReadableVersion(place: KeyPlace): Promise<number> {
     const question = `${place.kind.storage.folder} ${place.scope ?? ""}`;
-    const answer = this.#firstVersions.get(question) ?? this.#decide(place);
-    this.#firstVersions.set(question, answer);
-    return answer;
+    return this.#firstVersions.getOrInsertComputed(question, () => this.#decide(place));
   }
 
   async #decide({ kind, name, scope }: KeyPlace): Promise<number> {

@@ -59,11 +59,8 @@ const extended = new WeakMap<Schema, Schema>();
 
 /** The schema for reading stored objects: the served types and these former ones. */
 export function withRemovedTypes(schema: Schema): Schema {
-  let known = extended.get(schema);
-  if (!known) {
+  return extended.getOrInsertComputed(schema, () => {
     const { facts } = schema;
-    known = new Schema({ ...facts, types: { ...facts.types, ...REMOVED_TYPES } });
-    extended.set(schema, known);
-  }
-  return known;
+    return new Schema({ ...facts, types: { ...facts.types, ...REMOVED_TYPES } });
+  });
 }

@@ -70,12 +70,10 @@ export class ControllerContext {
     const { clientFor } = this.#parts;
     if (!clientFor) return this;
     const { accounts } = this.#shared;
-    const known = accounts.get(account);
-    if (known) return known;
-    const client = clientFor(account);
-    const context = new ControllerContext({ ...this.#parts, client }, this.#shared);
-    accounts.set(account, context);
-    return context;
+    return accounts.getOrInsertComputed(account, () => {
+      const client = clientFor(account);
+      return new ControllerContext({ ...this.#parts, client }, this.#shared);
+    });
   }
 
   /** Returns the informer for a resource and selection. All callers share the same informer. */

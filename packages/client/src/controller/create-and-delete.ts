@@ -1,5 +1,6 @@
 /** Creates and deletes objects for controllers whose informers may be behind. */
 import {
+  ifUnchanged,
   isApiError,
   isNamespaceTerminating,
   keyOf,
@@ -29,9 +30,5 @@ export async function deleteByUid<T extends KubeObject>(
   object: T,
 ): Promise<void> {
   const { uid } = object.metadata;
-  try {
-    await client.delete(resource, keyOf(object), { preconditions: { uid } });
-  } catch (error) {
-    if (!isApiError(error, "NotFound", "Conflict")) throw error; // The object is gone or was replaced.
-  }
+  await ifUnchanged(client.delete(resource, keyOf(object), { preconditions: { uid } }));
 }

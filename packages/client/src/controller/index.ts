@@ -27,7 +27,7 @@ export {
 } from "./informer-indexes.ts";
 export { listen, type ListenAddress, type ListeningServer } from "./listening-server.ts";
 export { MutationCache } from "./mutation-cache.ts";
-export { ObjectQueue } from "./object-queue.ts";
+export { ObjectController } from "./object-controller.ts";
 export {
   controllerOf,
   controllerRef,

@@ -13,7 +13,7 @@
  *    them.
  * L3 The watch only tells when to check the lease. The lease is taken with the version that was read.
  */
-import { ifFound, isApiError, LEASES, type Stored } from "@sagong/api";
+import { ifFound, ifUnchanged, isApiError, LEASES, type Stored } from "@sagong/api";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import { microTimeText } from "@sagong/api/meta";
 import {
@@ -288,7 +288,7 @@ export class LeaderElector {
     this.#held = undefined; // Another instance may have changed the lease, unless this attempt succeeds.
     if (last) {
       const renewed = { ...last, spec: { ...last.spec, ...held } };
-      const written = await ignoreConflict(client.update(LEASES, renewed, { signal }));
+      const written = await ifUnchanged(client.update(LEASES, renewed, { signal }));
       if (written) return this.#recordHeldLease(written);
     }
     const lease = await this.#read(signal);
@@ -346,15 +346,5 @@ export class LeaderElector {
 
   #nowText(): string {
     return microTimeText(this.#dependencies.clock.wallMs());
-  }
-}
-
-/** Resolves with undefined if the lease has changed or is gone. */
-async function ignoreConflict(update: Promise<Stored<Lease>>): Promise<Stored<Lease> | undefined> {
-  try {
-    return await update;
-  } catch (error) {
-    if (isApiError(error, "Conflict", "NotFound")) return undefined;
-    throw error;
   }
 }

@@ -22,6 +22,7 @@ import {
   type RevisionedWorkload,
   templateOf,
 } from "./controller-revisions.ts";
+import { deleteByUid } from "./create-and-delete.ts";
 import { BY_CONTROLLER } from "./informer-indexes.ts";
 import { MutationCache } from "./mutation-cache.ts";
 import { controllerOf, controllerRef } from "./owner-reference.ts";
@@ -86,12 +87,7 @@ export class RevisionHistory<O extends RevisionedWorkload> {
   async truncate(owner: O, revisions: Revisions, live: ReadonlySet<string>): Promise<void> {
     const used = new Set([...live, revisions.present.metadata.name]);
     for (const one of surplusRevisions(owner, { revisions: revisions.all, live: used })) {
-      const preconditions = { uid: one.metadata.uid };
-      try {
-        await this.#context.client.delete(CONTROLLER_REVISIONS, keyOf(one), { preconditions });
-      } catch (error) {
-        if (!isApiError(error, "NotFound", "Conflict")) throw error; // Already gone; the informer is late.
-      }
+      await deleteByUid(this.#context.client, CONTROLLER_REVISIONS, one);
     }
   }
 

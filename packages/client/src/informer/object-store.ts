@@ -22,12 +22,11 @@ export class ObjectStore<T> {
    * constant.
    */
   index(definition: IndexDefinition<T>): Pick<ObjectIndex<T>, "get" | "has" | "keys"> {
-    const known = this.#indexes.get(definition);
-    if (known) return known;
-    const index = new ObjectIndex(definition);
-    for (const [name, object] of this.#objects) index.change(name, object, undefined);
-    this.#indexes.set(definition, index);
-    return index;
+    return this.#indexes.getOrInsertComputed(definition, () => {
+      const index = new ObjectIndex(definition);
+      for (const [name, object] of this.#objects) index.change(name, object, undefined);
+      return index;
+    });
   }
 
   /** Updates an object, and returns its previous state. `now` is undefined if it was deleted. */

@@ -1,5 +1,5 @@
 /** Applies a manifest that allows its object to be deleted and created again (`sagong.dev/recreate`). */
-import { ifFound, isApiError, type KubeObject } from "@sagong/api";
+import { ifFound, ifNew, isApiError, type KubeObject } from "@sagong/api";
 import { RECREATE, RECREATED_KINDS } from "@sagong/api/extensions";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import { type ApplyResult, applyManifest, type ApplyOptions } from "./apply-manifest.ts";
@@ -63,9 +63,7 @@ async function recreate(
   const write = { fieldManager, fieldValidation, dryRun: true };
   // The server validates the object before it checks whether the name is taken. An invalid manifest
   // must delete nothing.
-  await calls.create(resource, recorded, write).catch((error: unknown) => {
-    if (!isApiError(error, "AlreadyExists")) throw error;
-  });
+  await ifNew(calls.create(resource, recorded, write));
   if (dryRun !== "none") {
     const metadata = { ...recorded.metadata, namespace: key.namespace };
     return { outcome: "recreated", object: { ...recorded, metadata } };

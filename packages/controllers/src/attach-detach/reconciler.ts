@@ -6,7 +6,7 @@
 import {
   CSI_DRIVERS,
   ifFound,
-  isApiError,
+  ifNew,
   keyOf,
   keyText,
   NODES,
@@ -130,9 +130,8 @@ export class AttachDetachController implements Controller {
           metadata: { name: attachmentName(id, nodeName) },
           spec: { attacher: id.driver, nodeName, source: { persistentVolumeName: name } },
         };
-        await client.create(VOLUME_ATTACHMENTS, attachment).catch((error: unknown) => {
-          if (!isApiError(error, "AlreadyExists")) throw error; // The informer has not seen it yet.
-        });
+        // It may exist, although the informer has not seen it yet.
+        await ifNew(client.create(VOLUME_ATTACHMENTS, attachment));
       }
     }
   }

@@ -1,6 +1,7 @@
 /** Deletes bootstrap tokens when they expire (kube-controller-manager's token-cleaner). */
-import { isApiError, keyOf, keyText, SECRETS } from "@sagong/api";
-import { type ControllerContext, QueueController } from "@sagong/client/controller";
+import { ifUnchanged, keyOf, SECRETS, type Stored } from "@sagong/api";
+import { type Secret } from "@sagong/api/gen/core-v1";
+import { type ControllerContext, ObjectController } from "@sagong/client/controller";
 import { BOOTSTRAP_NAMESPACE, BOOTSTRAP_TOKEN_TYPE, bootstrapExpiryMs } from "@sagong/client/pki";
 
 /**
@@ -8,35 +9,28 @@ import { BOOTSTRAP_NAMESPACE, BOOTSTRAP_TOKEN_TYPE, bootstrapExpiryMs } from "@s
  */
 const LOOK_MS = 86_400_000;
 
-export class BootstrapTokenCleaner extends QueueController {
+export class BootstrapTokenCleaner extends ObjectController<Secret> {
   readonly name: string = "token-cleaner";
-  readonly #secrets;
 
   constructor(shared: ControllerContext) {
     const context = shared.as("token-cleaner");
-    super(context);
-    this.#secrets = context.informer(SECRETS, { fieldSelector: `type=${BOOTSTRAP_TOKEN_TYPE}` });
+    super(context, context.informer(SECRETS, { fieldSelector: `type=${BOOTSTRAP_TOKEN_TYPE}` }));
   }
 
-  start(): void {
-    this.#secrets.onChange((now) => {
-      if (now?.metadata.namespace === BOOTSTRAP_NAMESPACE) this.queue.add(keyText(keyOf(now)));
-    });
+  protected override needsWork({ metadata }: Secret): boolean {
+    return metadata.namespace === BOOTSTRAP_NAMESPACE;
   }
 
-  protected async reconcile(key: string): Promise<void> {
-    const secret = this.#secrets.get(key);
-    const endMs = secret && bootstrapExpiryMs(secret);
-    if (!secret || endMs === undefined) return;
+  protected async reconcileObject(secret: Stored<Secret>, key: string): Promise<void> {
+    const endMs = bootstrapExpiryMs(secret);
+    if (endMs === undefined) return;
     const { clock, client } = this.context;
     const waitMs = endMs - clock.wallMs();
     if (waitMs > 0) return this.queue.addAfter(key, Math.min(waitMs, LOOK_MS));
     const { uid, resourceVersion } = secret.metadata;
-    try {
-      await client.delete(SECRETS, keyOf(secret), { preconditions: { uid, resourceVersion } });
-    } catch (error) {
-      // The token is gone, or its expiration changed. The informer reports the change.
-      if (!isApiError(error, "NotFound", "Conflict")) throw error;
-    }
+    // The token may be gone, or its expiration may have changed. The informer reports the change.
+    await ifUnchanged(
+      client.delete(SECRETS, keyOf(secret), { preconditions: { uid, resourceVersion } }),
+    );
   }
 }

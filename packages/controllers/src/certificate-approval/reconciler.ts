@@ -15,32 +15,19 @@ import {
 import type { SubjectAccessReview } from "@sagong/api/gen/authorization-v1";
 import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
 import { SUBJECT_ACCESS_REVIEW } from "@sagong/api/kinds";
-import { type Controller, type ControllerContext, ObjectQueue } from "@sagong/client/controller";
+import { type ControllerContext, ObjectController } from "@sagong/client/controller";
 import { planApproval } from "./plan.ts";
 import { parseServingRequest, type KnownAddresses, ownsAddresses } from "./serving-addresses.ts";
 
-export class CertificateApprovalController implements Controller {
+export class CertificateApprovalController extends ObjectController<CertificateSigningRequest> {
   readonly name: string = "certificatesigningrequest-approving";
-  readonly #context: ControllerContext;
-  readonly #requests: ObjectQueue<CertificateSigningRequest>;
 
   constructor(shared: ControllerContext) {
     const context = shared.as("certificate-controller");
-    this.#context = context;
-    const work = (request: Stored<CertificateSigningRequest>): Promise<void> =>
-      this.#reconcile(request);
-    this.#requests = new ObjectQueue(CERTIFICATE_SIGNING_REQUESTS, work, context);
+    super(context, context.informer(CERTIFICATE_SIGNING_REQUESTS));
   }
 
-  start(): void {
-    this.#requests.start();
-  }
-
-  close(): Promise<void> {
-    return this.#requests.close();
-  }
-
-  async #reconcile(request: Stored<CertificateSigningRequest>): Promise<void> {
+  protected async reconcileObject(request: Stored<CertificateSigningRequest>): Promise<void> {
     for (const { subresource, message } of planApproval(request)) {
       if (await this.#isRequesterAllowed(request, subresource))
         return this.#approve(request, message);
@@ -57,14 +44,14 @@ export class CertificateApprovalController implements Controller {
     const conditions = [...(request.status?.conditions ?? []), approval];
     const patch = { metadata: { uid, resourceVersion }, status: { conditions } };
     const options = { type: "merge", subresource: "approval" } as const;
-    await this.#context.client.patch(CERTIFICATE_SIGNING_REQUESTS, { name }, patch, options);
+    await this.context.client.patch(CERTIFICATE_SIGNING_REQUESTS, { name }, patch, options);
   }
 
   /**
    * Reads the current addresses directly. Certificate requests are too rare to justify an informer.
    */
   async #readKnownAddresses(): Promise<KnownAddresses> {
-    const { client } = this.#context;
+    const { client } = this.context;
     const key = { namespace: "default", name: "kubernetes" };
     const [nodes, service, slice] = await Promise.all([
       client.list(NODES),
@@ -86,7 +73,7 @@ export class CertificateApprovalController implements Controller {
       metadata: {},
       spec: { user, uid, groups, extra, resourceAttributes },
     };
-    const answer = await this.#context.client.create(SUBJECT_ACCESS_REVIEW, review);
+    const answer = await this.context.client.create(SUBJECT_ACCESS_REVIEW, review);
     return answer.status?.allowed ?? false;
   }
 }

@@ -7,12 +7,7 @@ import type {
   CertificateSigningRequest,
   CertificateSigningRequestCondition,
 } from "@sagong/api/gen/certificates-v1";
-import {
-  type Controller,
-  type ControllerContext,
-  ObjectQueue,
-  writeStatus,
-} from "@sagong/client/controller";
+import { type ControllerContext, ObjectController, writeStatus } from "@sagong/client/controller";
 import { type CertificateRequest, type KeyPair, signCertificateRequest } from "@sagong/client/pki";
 import { planSigning } from "./plan.ts";
 
@@ -27,30 +22,17 @@ export interface CertificateSigningOptions {
 export const CERTIFICATE_LIFETIME_MS: number = 8_760 * 3_600_000;
 const MIN_LIFETIME_MS = 600_000;
 
-export class CertificateSigningController implements Controller {
+export class CertificateSigningController extends ObjectController<CertificateSigningRequest> {
   readonly name: string = "certificatesigningrequest-signing";
-  readonly #context: ControllerContext;
   readonly #options: CertificateSigningOptions;
-  readonly #requests: ObjectQueue<CertificateSigningRequest>;
 
   constructor(shared: ControllerContext, options: CertificateSigningOptions) {
     const context = shared.as("certificate-controller");
-    this.#context = context;
+    super(context, context.informer(CERTIFICATE_SIGNING_REQUESTS));
     this.#options = options;
-    const work = (request: Stored<CertificateSigningRequest>): Promise<void> =>
-      this.#reconcile(request);
-    this.#requests = new ObjectQueue(CERTIFICATE_SIGNING_REQUESTS, work, context);
   }
 
-  start(): void {
-    this.#requests.start();
-  }
-
-  close(): Promise<void> {
-    return this.#requests.close();
-  }
-
-  async #reconcile(object: Stored<CertificateSigningRequest>): Promise<void> {
+  protected async reconcileObject(object: Stored<CertificateSigningRequest>): Promise<void> {
     const plan = planSigning(object);
     if (plan.kind === "nothing") return;
     const wanted =
@@ -60,7 +42,7 @@ export class CertificateSigningController implements Controller {
     // A conflict means that the request changed, for example was denied. The informer reports the
     // change.
     const change = { object, wanted, onlyThisVersion: true };
-    await writeStatus(this.#context.client, CERTIFICATE_SIGNING_REQUESTS, change);
+    await writeStatus(this.context.client, CERTIFICATE_SIGNING_REQUESTS, change);
   }
 
   /** The certificate as PEM, encoded in Base64 as JSON requires for bytes. */
@@ -71,7 +53,7 @@ export class CertificateSigningController implements Controller {
     const { authority, lifetimeMs = CERTIFICATE_LIFETIME_MS } = this.#options;
     const askedMs = expirationSeconds === undefined ? lifetimeMs : expirationSeconds * 1_000;
     const policy = {
-      nowMs: this.#context.clock.wallMs(),
+      nowMs: this.context.clock.wallMs(),
       lifetimeMs: Math.min(Math.max(askedMs, MIN_LIFETIME_MS), lifetimeMs),
       usages,
     };
@@ -82,7 +64,7 @@ export class CertificateSigningController implements Controller {
     { status }: CertificateSigningRequest,
     message: string,
   ): readonly CertificateSigningRequestCondition[] {
-    const nowText = this.#context.nowText();
+    const nowText = this.context.nowText();
     const failure = { type: "Failed", status: "True", reason: "SignerValidationFailure", message };
     return [...(status?.conditions ?? []), { ...failure, lastUpdateTime: nowText }];
   }

@@ -10,7 +10,7 @@
  * copy is kept for the same time.
  */
 import {
-  isApiError,
+  ifNew,
   keyOf,
   keyText,
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
@@ -249,9 +249,8 @@ export class CsiProvisioner implements Controller {
       throw new DriverError(error);
     }
     const volume = volumeOf(wish, made, secrets);
-    await this.#context.client.create(VOLUMES, volume).catch((error: unknown) => {
-      if (!isApiError(error, "AlreadyExists")) throw error; // Created before this process was restarted.
-    });
+    // It may have been created before this process was restarted.
+    await ifNew(this.#context.client.create(VOLUMES, volume));
     this.#open.delete(key);
     const done = `Successfully provisioned volume ${volume.metadata.name}`;
     this.#events.record({ about, type: "Normal", reason: "ProvisioningSucceeded", message: done });

@@ -38,8 +38,8 @@ import {
   type ControllerContext,
   type EventRecorder,
   isBeingDeleted,
+  ObjectController,
   patchIfUnchanged,
-  QueueController,
   referenceTo,
   writeStatus,
 } from "@sagong/client/controller";
@@ -58,36 +58,32 @@ const NS_PER_MS = 1e6;
 const PREFIX = "csi.storage.k8s.io/";
 const MERGE = { type: "merge" } as const;
 
-export class CsiSnapshotter extends QueueController {
+export class CsiSnapshotter extends ObjectController<VolumeSnapshotContent> {
   readonly name: string = "csi-snapshotter";
   readonly #events: EventRecorder;
   readonly #drivers: DriverAccess;
-  readonly #contents;
   readonly #classes;
   readonly #volumes;
 
   constructor(shared: ControllerContext, events: EventRecorder, calls: StorageDrivers) {
     const context = shared.as("storage-driver-controller");
-    super(context, "csi_snapshots");
+    super(context, context.informer(CONTENTS), "csi_snapshots");
     this.#events = events;
     this.#drivers = new DriverAccess(context, calls);
-    this.#contents = context.informer(CONTENTS);
     this.#classes = context.informer(CLASSES);
     this.#volumes = context.informer(PERSISTENT_VOLUMES);
   }
 
-  start(): void {
-    this.#contents.onChange((now) => {
-      if (now) this.queue.add(now.metadata.name);
-    });
-    this.#drivers.onChange(() => {
-      for (const { metadata } of this.#contents.list()) this.queue.add(metadata.name);
-    });
+  override start(): void {
+    super.start();
+    this.#drivers.onChange(() => this.enqueueAll());
   }
 
-  protected async reconcile(name: string): Promise<void> {
-    const content = this.#contents.get(name);
-    if (!content || !this.#drivers.isManagedDriver(content.spec.driver)) return;
+  protected async reconcileObject(
+    content: Stored<VolumeSnapshotContent>,
+    name: string,
+  ): Promise<void> {
+    if (!this.#drivers.isManagedDriver(content.spec.driver)) return;
     const { annotations = {} } = content.metadata;
     if (isBeingDeleted(content)) {
       const isUnbound = content.spec.source.snapshotHandle && !content.spec.volumeSnapshotRef.uid;

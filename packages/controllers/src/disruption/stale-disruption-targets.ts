@@ -2,35 +2,30 @@
  * Resets a pod's DisruptionTarget condition if the pod is not deleted. Otherwise a failed eviction
  * would be reported as the reason when the pod later ends for another cause.
  */
-import { keyOf, keyText, PODS } from "@sagong/api";
+import { PODS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { withCondition } from "@sagong/api/kinds";
 import { isActive } from "@sagong/api/types";
-import { type ControllerContext, QueueController, writeStatus } from "@sagong/client/controller";
+import { type ControllerContext, ObjectController, writeStatus } from "@sagong/client/controller";
 import { DELETION_LIMIT_MS } from "./plan.ts";
 
 const TYPE = "DisruptionTarget";
 
-export class StaleTargetController extends QueueController {
+export class StaleTargetController extends ObjectController<Pod> {
   readonly name: string = "stale-disruption-target";
-  readonly #pods;
 
   constructor(shared: ControllerContext) {
     const context = shared.as("disruption-controller");
-    super(context, "stale_pod_disruption");
-    this.#pods = context.informer(PODS);
+    super(context, context.informer(PODS), "stale_pod_disruption");
   }
 
-  start(): void {
-    this.#pods.onChange((now) => {
-      if (now && staleAtMs(now) !== undefined) this.queue.add(keyText(keyOf(now)));
-    });
+  protected override needsWork(pod: Pod): boolean {
+    return staleAtMs(pod) !== undefined;
   }
 
-  protected async reconcile(key: string): Promise<void> {
-    const pod = this.#pods.get(key);
-    const atMs = pod && staleAtMs(pod);
-    if (!pod || atMs === undefined) return;
+  protected async reconcileObject(pod: Stored<Pod>, key: string): Promise<void> {
+    const atMs = staleAtMs(pod);
+    if (atMs === undefined) return;
     const { client, clock } = this.context;
     const leftMs = atMs - clock.wallMs();
     if (leftMs > 0) return this.queue.addAfter(key, leftMs);

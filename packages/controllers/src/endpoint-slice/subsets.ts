@@ -24,8 +24,10 @@ export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubse
     ];
     for (const port of ports.length > 0 ? ports : [undefined]) {
       const key = JSON.stringify(port ?? null);
-      const known = byPort.get(key) ?? { port, reached: new Map<string, EndpointAddressState>() };
-      byPort.set(key, known);
+      const known = byPort.getOrInsertComputed(key, () => ({
+        port,
+        reached: new Map<string, EndpointAddressState>(),
+      }));
       for (const one of all) known.reached.set(keyOfAddress(one.address), one);
     }
   }
@@ -37,8 +39,10 @@ export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubse
     if (reached.size === 0) continue;
     const sorted = [...reached].toSorted(([a], [b]) => compareText(a, b));
     const key = JSON.stringify(sorted.map(([name, { isReady }]) => [name, isReady]));
-    const known = byAddresses.get(key) ?? { ports: [], reached: sorted.map(([, one]) => one) };
-    byAddresses.set(key, known);
+    const known = byAddresses.getOrInsertComputed(key, () => ({
+      ports: [],
+      reached: sorted.map(([, one]) => one),
+    }));
     if (port) known.ports.push(port);
   }
   return [...byAddresses.values()].map(({ ports, reached }) =>

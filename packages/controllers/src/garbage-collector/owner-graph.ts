@@ -30,9 +30,7 @@ export class OwnerGraph {
     for (const owner of before) if (!now.includes(owner)) this.#unlink(owner, uid);
     for (const owner of now) {
       if (before.includes(owner)) continue;
-      const dependents = this.#dependents.get(owner) ?? new Set();
-      dependents.add(uid);
-      this.#dependents.set(owner, dependents);
+      this.#dependents.getOrInsertComputed(owner, () => new Set()).add(uid);
     }
     // A terminating owner may wait until this object is gone or no longer blocks it.
     return [...new Set([...before, ...now])].filter((owner) => this.#isTerminating(owner));

@@ -6,7 +6,14 @@
  * G1 Every delete and update names the version on which the decision was based. An object that was
  *    adopted or orphaned meanwhile is checked again.
  */
-import { apiVersionOf, isApiError, keyOf, type KubeObject, type Resource } from "@sagong/api";
+import {
+  apiVersionOf,
+  ifFound,
+  isApiError,
+  keyOf,
+  type KubeObject,
+  type Resource,
+} from "@sagong/api";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import {
   type ControllerContext,
@@ -191,14 +198,13 @@ export class GarbageCollector extends QueueController {
     const { uid } = known.object.metadata;
     for (const dependent of this.#graph.dependentsOf(uid)) {
       const owners = dependent.object.metadata.ownerReferences ?? [];
-      try {
-        await this.#setOwners(
+      // A Conflict must be retried.
+      await ifFound(
+        this.#setOwners(
           dependent,
           owners.filter((owner) => owner.uid !== uid),
-        );
-      } catch (error) {
-        if (!isApiError(error, "NotFound")) throw error; // A Conflict must be retried.
-      }
+        ),
+      );
     }
     await this.#dropFinalizer(known, ORPHAN);
   }

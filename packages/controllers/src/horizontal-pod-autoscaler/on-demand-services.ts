@@ -4,7 +4,7 @@
  */
 import {
   EVENTS,
-  isApiError,
+  ifUnchanged,
   keyOf,
   keyText,
   type KubeObject,
@@ -116,12 +116,10 @@ export class OnDemandServices {
   async #annotate(service: Service, name: string | null): Promise<void> {
     const { uid } = service.metadata;
     const patch = { metadata: { uid, annotations: { [ON_DEMAND]: name } } };
-    try {
-      await this.#context.client.patch(SERVICES, keyOf(service), patch, { type: "merge" });
-    } catch (error) {
-      // The Service is gone or was replaced. The informer reports the change.
-      if (!isApiError(error, "NotFound") && !isApiError(error, "Conflict")) throw error;
-    }
+    // The Service may be gone or replaced. The informer reports the change.
+    await ifUnchanged(
+      this.#context.client.patch(SERVICES, keyOf(service), patch, { type: "merge" }),
+    );
   }
 }
 

@@ -5,6 +5,7 @@
  * content.
  */
 import {
+  ifUnchanged,
   isApiError,
   keyOf,
   type KubeObject,
@@ -104,15 +105,13 @@ export class NamespaceController extends QueueController {
   }
 
   async #delete(resource: Resource, item: KubeObject): Promise<void> {
-    try {
-      const { uid } = item.metadata;
-      await this.context.client.delete(resource, keyOf(item), {
+    const { uid } = item.metadata;
+    await ifUnchanged(
+      this.context.client.delete(resource, keyOf(item), {
         propagationPolicy: "Background",
         preconditions: { uid },
-      });
-    } catch (error) {
-      if (!isApiError(error, "NotFound", "Conflict")) throw error;
-    }
+      }),
+    );
   }
 
   async #updateConditions(
@@ -124,14 +123,12 @@ export class NamespaceController extends QueueController {
     const conditions: readonly NamespaceCondition[] = contentConditions(before, content, nowMs);
     if (equalTrees(before, conditions)) return;
     const { name, uid } = namespace.metadata;
-    try {
-      const patch = { metadata: { uid }, status: { conditions } };
-      await this.context.client.patch(NAMESPACES, { name }, patch, {
+    const patch = { metadata: { uid }, status: { conditions } };
+    await ifUnchanged(
+      this.context.client.patch(NAMESPACES, { name }, patch, {
         type: "merge",
         subresource: "status",
-      });
-    } catch (error) {
-      if (!isApiError(error, "NotFound", "Conflict")) throw error;
-    }
+      }),
+    );
   }
 }

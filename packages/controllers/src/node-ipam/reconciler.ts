@@ -5,23 +5,20 @@
  */
 import { isApiError, NODES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
-import type {
-  Controller,
-  ControllerContext,
-  EventRecorder,
-  WorkQueue,
+import {
+  type ControllerContext,
+  type EventRecorder,
+  QueueController,
 } from "@sagong/client/controller";
 import { NodeRanges, type NodeRangeSettings } from "./node-ranges.ts";
 
 /** Time until the next attempt if no range was available. */
 const RETRY_MS = 10_000;
 
-export class NodeIpamController implements Controller {
+export class NodeIpamController extends QueueController {
   readonly name: string = "node-ipam-controller";
-  readonly #context: ControllerContext;
   readonly #events: EventRecorder;
   readonly #ranges: NodeRanges;
-  readonly #queue: WorkQueue;
   readonly #nodes;
   /**
    * Ranges that were written without a confirmed result, by node name. The write may have
@@ -32,12 +29,11 @@ export class NodeIpamController implements Controller {
   /** Throws `RangeError` if the settings are invalid. */
   constructor(shared: ControllerContext, events: EventRecorder, settings: NodeRangeSettings) {
     const context = shared.as("node-controller");
-    this.#context = context;
+    // One worker only, so that nodes get their ranges in the order in which they joined.
+    super(context, "node_ipam", 1);
     this.#events = events;
     this.#ranges = new NodeRanges(settings);
     this.#nodes = context.informer(NODES);
-    // One worker only, so that nodes get their ranges in the order in which they joined.
-    this.#queue = context.workQueue("node_ipam", (name) => this.#assign(name), 1);
   }
 
   start(): void {
@@ -47,15 +43,11 @@ export class NodeIpamController implements Controller {
       if (now) this.#ranges.occupy(rangesOf(now));
       else if (before) this.#ranges.release(rangesOf(before));
       const { name } = latest.metadata;
-      if (!now || rangesOf(now).length === 0 || this.#promised.has(name)) this.#queue.add(name);
+      if (!now || rangesOf(now).length === 0 || this.#promised.has(name)) this.queue.add(name);
     });
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
-  }
-
-  async #assign(name: string): Promise<void> {
+  protected async reconcile(name: string): Promise<void> {
     const node = this.#nodes.get(name);
     if (!node || rangesOf(node).length > 0)
       return this.#replacePlannedRanges(name, node ? rangesOf(node) : []);
@@ -68,12 +60,12 @@ export class NodeIpamController implements Controller {
         reason: "CIDRNotAvailable",
         message: `Node ${name} status is now: CIDRNotAvailable`,
       });
-      return this.#queue.addAfter(name, RETRY_MS);
+      return this.queue.addAfter(name, RETRY_MS);
     }
     this.#promised.set(name, podCIDRs);
     const change = { metadata: { uid }, spec: { podCIDR: podCIDRs[0], podCIDRs } };
     try {
-      await this.#context.client.patch(NODES, { name }, change, { type: "merge" });
+      await this.context.client.patch(NODES, { name }, change, { type: "merge" });
     } catch (error) {
       // The node is gone, was replaced, or got a range from another component. The informer reports
       // each of these changes.

@@ -170,8 +170,7 @@ interface ZoneCounts {
 function countByZone(nodes: readonly NodeHealth[]): ReadonlyMap<string, ZoneCounts> {
   const zones = new Map<string, ZoneCounts>();
   for (const { zone, isReady, isExcluded } of nodes) {
-    const counts = zones.get(zone) ?? { ready: 0, unready: 0 };
-    zones.set(zone, counts);
+    const counts = zones.getOrInsert(zone, { ready: 0, unready: 0 });
     if (isExcluded) continue;
     if (isReady) counts.ready++;
     else counts.unready++;

@@ -44,8 +44,7 @@ function countByZone(nodes: readonly ObservedNode[]): ReadonlyMap<string, ZoneSi
   const zones = new Map<string, ZoneSize>();
   for (const { node, isReady } of nodes) {
     const name = zoneKey(node);
-    const counts = zones.get(name) ?? { size: 0, unready: 0 };
-    zones.set(name, counts);
+    const counts = zones.getOrInsert(name, { size: 0, unready: 0 });
     counts.size++;
     if (!isReady) counts.unready++;
   }

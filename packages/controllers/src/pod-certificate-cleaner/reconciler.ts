@@ -1,24 +1,22 @@
 /** Deletes old PodCertificateRequests. A node that still waits for an answer creates a new one. */
-import { keyOf, keyText, POD_CERTIFICATE_REQUESTS } from "@sagong/api";
-import { type ControllerContext, deleteByUid, QueueController } from "@sagong/client/controller";
+import { POD_CERTIFICATE_REQUESTS, type Stored } from "@sagong/api";
+import { type PodCertificateRequest } from "@sagong/api/gen/certificates-v1";
+import { type ControllerContext, deleteByUid, ObjectController } from "@sagong/client/controller";
 
 const KEEP_MS = 15 * 60_000;
 
-export class PodCertificateCleaner extends QueueController {
+export class PodCertificateCleaner extends ObjectController<PodCertificateRequest> {
   readonly name: string = "podcertificaterequest-cleaner";
-  readonly #requests = this.context.informer(POD_CERTIFICATE_REQUESTS);
 
   constructor(shared: ControllerContext) {
-    super(shared.as("podcertificaterequestcleaner"));
+    const context = shared.as("podcertificaterequestcleaner");
+    super(context, context.informer(POD_CERTIFICATE_REQUESTS));
   }
 
-  start(): void {
-    this.#requests.onChange((now) => now && this.queue.add(keyText(keyOf(now))));
-  }
-
-  protected async reconcile(key: string): Promise<void> {
-    const request = this.#requests.get(key);
-    if (!request) return;
+  protected async reconcileObject(
+    request: Stored<PodCertificateRequest>,
+    key: string,
+  ): Promise<void> {
     const { clock, client } = this.context;
     const waitMs = Date.parse(request.metadata.creationTimestamp ?? "") + KEEP_MS - clock.wallMs();
     if (waitMs > 0) return this.queue.addAfter(key, waitMs);

@@ -2,15 +2,16 @@
  * The built-in signer of pod certificates. It has its own root CA, which no component of the
  * cluster trusts.
  */
-import { keyOf, keyText, POD_CERTIFICATE_REQUESTS, PODS, SERVICES } from "@sagong/api";
+import { POD_CERTIFICATE_REQUESTS, PODS, SERVICES, type Stored } from "@sagong/api";
 import { POD_IDENTITY_SIGNER } from "@sagong/api/extensions";
-import type {
-  PodCertificateRequestSpec,
-  PodCertificateRequestStatus,
+import {
+  type PodCertificateRequest,
+  type PodCertificateRequestSpec,
+  type PodCertificateRequestStatus,
 } from "@sagong/api/gen/certificates-v1";
 import { timeText } from "@sagong/api/meta";
 import { POD_CERTIFICATE_SECONDS } from "@sagong/api/types";
-import { type ControllerContext, QueueController, writeStatus } from "@sagong/client/controller";
+import { type ControllerContext, ObjectController, writeStatus } from "@sagong/client/controller";
 import { readCertificateRequest } from "@sagong/client/pki";
 import { type Issuer, writeCertificate } from "@sagong/rpc/x509";
 import { planIdentity, type PodIdentity } from "./plan.ts";
@@ -23,26 +24,23 @@ const REFRESH_SHARE = 0.5;
 const DENIAL_DELAY_MS = 5_000;
 const RECHECK_MS = 250;
 
-export class PodCertificateSigner extends QueueController {
+export class PodCertificateSigner extends ObjectController<PodCertificateRequest> {
   readonly name: string = "pod-identity-signer";
-  readonly #requests = this.context.informer(POD_CERTIFICATE_REQUESTS);
   readonly #pods = this.context.informer(PODS);
   readonly #services = this.context.informer(SERVICES);
   readonly #authority: () => Issuer;
 
   constructor(shared: ControllerContext, authority: () => Issuer) {
-    super(shared.as("pod-identity-signer"));
+    const context = shared.as("pod-identity-signer");
+    super(context, context.informer(POD_CERTIFICATE_REQUESTS));
     this.#authority = authority;
   }
 
-  start(): void {
-    this.#requests.onChange((now) => now && this.queue.add(keyText(keyOf(now))));
-  }
-
-  protected async reconcile(key: string): Promise<void> {
-    const object = this.#requests.get(key);
-    if (object?.spec.signerName !== POD_IDENTITY_SIGNER || object.status?.conditions?.length)
-      return;
+  protected async reconcileObject(
+    object: Stored<PodCertificateRequest>,
+    key: string,
+  ): Promise<void> {
+    if (object.spec.signerName !== POD_IDENTITY_SIGNER || object.status?.conditions?.length) return;
     const { metadata, spec } = object;
     const { clock, client } = this.context;
     const pod = this.#pods.get(`${metadata.namespace}/${spec.podName}`);

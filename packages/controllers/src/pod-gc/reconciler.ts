@@ -80,8 +80,7 @@ export class PodGarbageCollector implements Controller {
     const names = new Set(pods.keys().filter((name) => !this.#nodes.get(name)));
     for (const name of this.#missing.keys()) if (!names.has(name)) this.#missing.delete(name);
     for (const name of names) {
-      const sinceMs = this.#missing.get(name) ?? nowMs;
-      this.#missing.set(name, sinceMs);
+      const sinceMs = this.#missing.getOrInsert(name, nowMs);
       if (nowMs - sinceMs < QUARANTINE_MS || (await this.#nodeExists(name))) continue;
       for (const pod of pods.get(name)) await this.#remove(pod, LOST_NODE);
     }

@@ -9,15 +9,13 @@ import {
   NAMESPACES,
   ROOT_CA_NAME,
 } from "@sagong/api";
-import type { Controller, ControllerContext, WorkQueue } from "@sagong/client/controller";
+import { type ControllerContext, QueueController } from "@sagong/client/controller";
 import { renewCertificates } from "@sagong/client/pki";
 import { planRootCa } from "./plan.ts";
 
-export class RootCaPublisher implements Controller {
+export class RootCaPublisher extends QueueController {
   readonly name: string = "root-ca-certificate-publisher";
-  readonly #context: ControllerContext;
   readonly #rootCa: () => string | undefined;
-  readonly #queue: WorkQueue;
   readonly #namespaces;
   readonly #maps;
   #stopRenewal: () => Promise<void> = () => Promise.resolve();
@@ -28,38 +26,35 @@ export class RootCaPublisher implements Controller {
     { rootCa }: { readonly rootCa: () => string | undefined },
   ) {
     const context = shared.as("root-ca-cert-publisher");
-    this.#context = context;
+    super(context, "root_ca_cert_publisher");
     this.#rootCa = rootCa;
     this.#namespaces = context.informer(NAMESPACES);
     this.#maps = context.informer(CONFIG_MAPS, { fieldSelector: `metadata.name=${ROOT_CA_NAME}` });
-    this.#queue = context.workQueue("root_ca_cert_publisher", (key) => this.#reconcile(key));
   }
 
   start(): void {
-    this.#namespaces.onChange((now) => now && this.#queue.add(now.metadata.name));
-    this.#maps.onChange((now, before) =>
-      this.#queue.add((now ?? before)?.metadata.namespace ?? ""),
-    );
+    this.#namespaces.onChange((now) => now && this.queue.add(now.metadata.name));
+    this.#maps.onChange((_now, _before, { metadata }) => this.queue.add(metadata.namespace ?? ""));
     // A renewed CA changes every config map.
     this.#stopRenewal = renewCertificates(() => {
-      for (const { metadata } of this.#namespaces.list()) this.#queue.add(metadata.name);
+      for (const { metadata } of this.#namespaces.list()) this.queue.add(metadata.name);
       return Promise.resolve();
-    }, this.#context);
+    }, this.context);
   }
 
-  async close(): Promise<void> {
+  override async close(): Promise<void> {
     await this.#stopRenewal();
-    await this.#queue.close();
+    await this.queue.close();
   }
 
-  async #reconcile(namespace: string): Promise<void> {
+  protected async reconcile(namespace: string): Promise<void> {
     const there = this.#namespaces.get(namespace);
     if (!there || there.metadata.deletionTimestamp !== undefined) return;
     const known = this.#maps.get(`${namespace}/${ROOT_CA_NAME}`);
     const rootCa = this.#rootCa();
     const wanted = rootCa === undefined ? undefined : planRootCa(namespace, known, rootCa);
     if (!wanted) return;
-    const { client } = this.#context;
+    const { client } = this.context;
     try {
       await (known ? client.update(CONFIG_MAPS, wanted) : client.create(CONFIG_MAPS, wanted));
     } catch (error) {

@@ -2,7 +2,7 @@
  * Marks added ServiceCIDRs as ready, and delays their deletion while services have addresses in
  * them. The API server manages the ServiceCIDR of its own range.
  */
-import { isApiError, keyOf, SERVICES, type Stored } from "@sagong/api";
+import { ifUnchanged, keyOf, SERVICES, type Stored } from "@sagong/api";
 import type { ServiceCIDR } from "@sagong/api/gen/networking-v1";
 import { DEFAULT_SERVICE_CIDR, SERVICE_CIDRS } from "@sagong/api/kinds";
 import { type ControllerContext, QueueController, writeStatus } from "@sagong/client/controller";
@@ -41,12 +41,8 @@ export class ServiceCidrController extends QueueController {
       services: this.#services.list(),
       nowMs: this.context.clock.wallMs(),
     });
-    try {
-      await this.#perform(cidr, step);
-    } catch (error) {
-      // The informer reports the newer version.
-      if (!isApiError(error, "Conflict", "NotFound")) throw error;
-    }
+    // After a conflict, the informer reports the newer version.
+    await ifUnchanged(this.#perform(cidr, step));
   }
 
   async #perform(cidr: Stored<ServiceCIDR>, step: ServiceCidrStep): Promise<void> {

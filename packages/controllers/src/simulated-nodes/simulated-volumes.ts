@@ -1,7 +1,7 @@
 /** Creates and deletes the local volumes of simulated nodes. No folder exists for them. */
 import {
   ifFound,
-  isApiError,
+  ifNew,
   keyOf,
   keyText,
   PERSISTENT_VOLUME_CLAIMS,
@@ -87,11 +87,8 @@ export class SimulatedVolumes {
     const claim = this.#claims.get(key);
     const volume = claim && this.#volumeFor(claim);
     if (!volume) return;
-    try {
-      await this.#context.client.create(PERSISTENT_VOLUMES, volume, { signal: this.#signal });
-    } catch (error) {
-      if (!isApiError(error, "AlreadyExists")) throw error; // The claim is about to be bound.
-    }
+    // If the volume exists, the claim is about to be bound.
+    await ifNew(this.#context.client.create(PERSISTENT_VOLUMES, volume, { signal: this.#signal }));
   }
 
   /** Undefined if the claim needs no volume from a simulated node. */

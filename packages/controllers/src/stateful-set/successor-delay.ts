@@ -30,8 +30,7 @@ export class ReplacementDelay {
       readonly nowMs: number;
     },
   ): number {
-    const goneAtMs = this.#goneAtMs.get(set) ?? new Map<number, number>();
-    this.#goneAtMs.set(set, goneAtMs);
+    const goneAtMs = this.#goneAtMs.getOrInsertComputed(set, () => new Map());
     for (const ordinal of present) goneAtMs.set(ordinal, Infinity);
     const waits = wanted.map((ordinal) => {
       const known = goneAtMs.get(ordinal);

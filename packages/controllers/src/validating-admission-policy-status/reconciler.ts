@@ -1,26 +1,21 @@
 /** Writes type errors in the expressions of ValidatingAdmissionPolicies to their status. */
+import { type Stored } from "@sagong/api";
+import { type ValidatingAdmissionPolicy } from "@sagong/api/gen/admissionregistration-v1";
 import { VALIDATING_ADMISSION_POLICY } from "@sagong/api/kinds";
-import { type ControllerContext, QueueController } from "@sagong/client/controller";
+import { type ControllerContext, ObjectController } from "@sagong/client/controller";
 import { findPolicyKinds } from "./find-kinds.ts";
 
-export class PolicyStatusController extends QueueController {
+export class PolicyStatusController extends ObjectController<ValidatingAdmissionPolicy> {
   readonly name: string = "validatingadmissionpolicy-status";
-  readonly #policies;
 
   constructor(shared: ControllerContext) {
     const context = shared.as("validatingadmissionpolicy-status-controller");
-    super(context);
-    this.#policies = context.informer(VALIDATING_ADMISSION_POLICY);
+    super(context, context.informer(VALIDATING_ADMISSION_POLICY));
   }
 
-  start(): void {
-    this.#policies.onChange((now) => now && this.queue.add(now.metadata.name));
-  }
-
-  protected async reconcile(name: string): Promise<void> {
-    const policy = this.#policies.get(name);
-    const { generation, uid } = policy?.metadata ?? {};
-    if (!policy || policy.status?.observedGeneration === generation) return;
+  protected async reconcileObject(policy: Stored<ValidatingAdmissionPolicy>): Promise<void> {
+    const { name, generation, uid } = policy.metadata;
+    if (policy.status?.observedGeneration === generation) return;
     // Loaded on demand: these modules take long to load, and few clusters have a policy.
     const [{ typeWarnings }, { loadSchema }] = await Promise.all([
       import("./type-warnings.ts"),

@@ -4,7 +4,7 @@
  * call the drivers for the contents.
  */
 import {
-  isApiError,
+  ifNew,
   keyOf,
   keyText,
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
@@ -149,9 +149,8 @@ export class VolumeSnapshotController implements Controller {
         return;
       }
       case "create-content": {
-        await client.create(CONTENTS, plan.content).catch((error: unknown) => {
-          if (!isApiError(error, "AlreadyExists")) throw error; // The informer has not seen it yet.
-        });
+        // It may exist, although the informer has not seen it yet.
+        await ifNew(client.create(CONTENTS, plan.content));
         const message = `Waiting for a snapshot ${key} to be created by the CSI driver.`;
         return this.#recordEvent(snapshot, { type: "Normal", reason: "CreatingSnapshot", message });
       }

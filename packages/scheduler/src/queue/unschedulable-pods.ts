@@ -71,9 +71,7 @@ export class UnschedulablePods {
     const group = { ...parts, pods: new Set<string>() };
     this.#groups.set(group.key, group);
     for (const event of eventsOf(group)) {
-      const waiting = this.#byEvent.get(event) ?? new Set();
-      this.#byEvent.set(event, waiting);
-      waiting.add(group);
+      this.#byEvent.getOrInsertComputed(event, () => new Set()).add(group);
     }
     return group;
   }

@@ -25,9 +25,7 @@ export class Substitution {
     const fresh = new Map<string, CelType>();
     const replaced = (type: CelType): CelType => {
       if (type.kind === "param") {
-        const made = fresh.get(type.name) ?? this.unknown();
-        fresh.set(type.name, made);
-        return made;
+        return fresh.getOrInsertComputed(type.name, () => this.unknown());
       }
       return type.params.length === 0 ? type : { ...type, params: type.params.map(replaced) };
     };

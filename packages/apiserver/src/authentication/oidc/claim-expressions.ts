@@ -34,17 +34,14 @@ export function compileClaimExpression(
   types: readonly string[],
 ): ClaimExpression {
   const key = JSON.stringify([name, text, types]);
-  const known = compiled.get(key) ?? compileUncached(name, text, types);
-  compiled.set(key, known);
-  return known;
+  return compiled.getOrInsertComputed(key, () => compileUncached(name, text, types));
 }
 
 function compileUncached(name: string, text: string, types: readonly string[]): ClaimExpression {
-  const known = rules.get(name) ?? {
+  const known = rules.getOrInsertComputed(name, () => ({
     environment: extend(kubernetesEnvironment(), { variables: { [name]: { type: DYN } } }),
     maxCost: MAX_COST,
-  };
-  rules.set(name, known);
+  }));
   const found = compileExpression(text, types, known);
   if ("error" in found) return found;
   return { evaluate: (json) => jsonOf(found.evaluate({ [name]: jsonValue(json) })) };

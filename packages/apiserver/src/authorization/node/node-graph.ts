@@ -105,8 +105,7 @@ export class NodeGraph {
     if (!volume || !claim?.name) return;
     const secrets = secretsOf(volume).map((key) => graphKey("secrets", key));
     for (const secret of secrets) {
-      const volumes = this.#mounted.get(secret) ?? new Set();
-      this.#mounted.set(secret, volumes.add(name));
+      this.#mounted.getOrInsertComputed(secret, () => new Set()).add(name);
     }
     const { namespace } = claim;
     const text = graphKey("persistentvolumeclaims", { namespace, name: claim.name });

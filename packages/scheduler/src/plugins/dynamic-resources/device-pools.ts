@@ -63,8 +63,7 @@ export function indexPoolsByNode(slices: readonly ResourceSlice[]): PoolsOfNode 
   const near = new Map<string, Set<string>>();
   for (const [name, parts] of pools) {
     for (const { spec } of parts) {
-      const names = near.get(spec.nodeName ?? "") ?? new Set();
-      near.set(spec.nodeName ?? "", names.add(name));
+      near.getOrInsertComputed(spec.nodeName ?? "", () => new Set()).add(name);
     }
   }
   return (node) => {

@@ -139,12 +139,10 @@ export class TableState {
   #createFrontendReader(known: ReadonlyMap<string, readonly Frontend[]> = new Map()) {
     const made = new Map(known);
     return (key: string): readonly Frontend[] => {
-      const there = made.get(key);
-      if (there) return there;
-      const rule = this.#rules.get(key);
-      const fronts = rule ? frontendsOf(rule, this.#options) : [];
-      made.set(key, fronts);
-      return fronts;
+      return made.getOrInsertComputed(key, () => {
+        const rule = this.#rules.get(key);
+        return rule ? frontendsOf(rule, this.#options) : [];
+      });
     };
   }
 
