@@ -64,6 +64,7 @@ export { jsonBrackets } from "./json-brackets.ts";
 export { limitJsonDepth } from "./limit-json-depth.ts";
 export { tryParseJson } from "./try-parse-json.ts";
 export { addToGroup } from "./add-to-group.ts";
+export { omitUndefined } from "./omit-undefined.ts";
 export { pushAll } from "./push-all.ts";
 export { MinHeap } from "./min-heap.ts";
 // System errors

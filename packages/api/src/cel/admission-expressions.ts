@@ -4,7 +4,12 @@
  */
 import { createTypeProvider } from "./declared-types.ts";
 import { type CompiledExpression, compileExpression, kubernetesEnvironment } from "./expression.ts";
-import { type Environment, extend, type TypeProvider } from "./language/environment.ts";
+import {
+  combineTypeProviders,
+  type Environment,
+  extend,
+  type TypeProvider,
+} from "./language/environment.ts";
 import { type CelType, DYN, structType } from "./language/types.ts";
 import { ACCESS_CHECKS, AUTHORIZER_TYPE, RESOURCE_CHECK_TYPE } from "./libraries/access-checks.ts";
 
@@ -73,7 +78,7 @@ export function createWriteEnvironment(known: WriteEnvironmentOptions): Environm
   const { hasParams, object = DYN, params = DYN, types } = known;
   return extend(kubernetesEnvironment(), {
     functions: ACCESS_CHECKS,
-    types: types ? combineProviders(BASE_TYPES, types) : BASE_TYPES,
+    types: types ? combineTypeProviders(BASE_TYPES, types) : BASE_TYPES,
     variables: {
       object: { type: object },
       oldObject: { type: object },
@@ -104,7 +109,7 @@ export function compileVariables(
 ): ComposedEnvironment {
   const variables = new Map<string, CompiledExpression>();
   const fields = new Map<string, CelType>();
-  const types = combineProviders(base.types, {
+  const types = combineTypeProviders(base.types, {
     ...base.types,
     find: (name) => (name === VARIABLES ? structType(VARIABLES) : undefined),
     fieldType: (type, field) => (type === VARIABLES ? fields.get(field) : undefined),
@@ -128,13 +133,4 @@ export function compileAdmissionExpression(
   environment: Environment,
 ): CompiledExpression {
   return compileExpression(text, types, { environment, maxCost: MAX_EXPRESSION_COST });
-}
-
-function combineProviders(first: TypeProvider, second: TypeProvider): TypeProvider {
-  return {
-    find: (name) => first.find(name) ?? second.find(name),
-    fieldType: (type, field) => first.fieldType(type, field) ?? second.fieldType(type, field),
-    create: (type, fields) => (first.find(type) ? first : second).create(type, fields),
-    constant: (name) => first.constant(name) ?? second.constant(name),
-  };
 }

@@ -3,7 +3,7 @@
  * them. Recreates mandatory objects that were deleted. Also updates each schema's condition, which
  * says whether the schema's priority level exists.
  */
-import { ifUnchanged, isApiError, type KubeObject, type Resource } from "@sagong/api";
+import { ifNew, ifUnchanged, type KubeObject, type Resource } from "@sagong/api";
 import type { FlowSchema, FlowSchemaCondition } from "@sagong/api/gen/flowcontrol-v1";
 import { FLOW_SCHEMA, PRIORITY_LEVEL_CONFIGURATION } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
@@ -44,12 +44,9 @@ async function listAndCreateDefaults<T extends KubeObject>(
     ({ metadata: { name = "" } }) => !names.has(name) && (isFirst || MANDATORY.includes(name)),
   );
   const made = missing.map(async (one) => {
-    try {
-      return [await client.create(resource, one)];
-    } catch (error) {
-      if (!isApiError(error, "AlreadyExists")) throw error;
-      return []; // Another server has created it and will report its condition.
-    }
+    // If another server has created it, that server reports its condition.
+    const created = await ifNew(client.create(resource, one));
+    return created ? [created] : [];
   });
   return [...items, ...(await Promise.all(made)).flat()];
 }

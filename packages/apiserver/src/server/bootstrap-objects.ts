@@ -7,7 +7,7 @@
 import {
   CONFIG_MAPS,
   ifFound,
-  isApiError,
+  ignoreApiError,
   type KubeObject,
   kubernetesServiceIp,
   NAMESPACES,
@@ -290,11 +290,7 @@ async function createIfMissing<T extends KubeObject>(
 ): Promise<void> {
   const { name = "", namespace } = object.metadata;
   if (await ifFound(client.get(resource, { name, namespace }))) return;
-  try {
-    await client.create(resource, object);
-  } catch (error) {
-    if (!isApiError(error, "AlreadyExists", "Invalid")) throw error;
-  }
+  await ignoreApiError(client.create(resource, object), "AlreadyExists", "Invalid");
 }
 
 function kubernetesService(port: number, clusterIP: string): Service {

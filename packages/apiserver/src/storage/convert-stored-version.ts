@@ -5,6 +5,7 @@
  */
 import { ADDED_GROUPS, apiVersionOf, type KubeObject } from "@sagong/api";
 import { BUILT_IN_KINDS, isReview } from "@sagong/api/kinds";
+import { omitUndefined } from "@sagong/base";
 
 type Tree = Readonly<Record<string, unknown>>;
 type Convert = (object: KubeObject) => KubeObject;
@@ -146,8 +147,4 @@ function toV1Backend(backend: unknown): Tree | undefined {
   if (!serviceName) return omitUndefined({ resource });
   const port = typeof servicePort === "number" ? { number: servicePort } : { name: servicePort };
   return { service: { name: serviceName, port } };
-}
-
-function omitUndefined(tree: Tree): Tree {
-  return Object.fromEntries(Object.entries(tree).filter(([, value]) => value !== undefined));
 }

@@ -3,6 +3,7 @@
  * Redirects are not followed.
  */
 import { request as httpsRequest, type RequestOptions } from "node:https";
+import { omitUndefined } from "@sagong/base";
 import { OutgoingAgent } from "@sagong/base/real";
 
 export interface HttpsRequest extends Pick<
@@ -31,14 +32,11 @@ export function sendHttpsRequest(
   { body, headers, timeoutMs = ANSWER_LIMIT_MS, ...tls }: HttpsRequest = {},
 ): Promise<HttpsResponse> {
   return new Promise((resolve, reject) => {
-    const given = Object.fromEntries(
-      Object.entries(tls).filter(([, value]) => value !== undefined),
-    );
     const json = "application/json";
     const request = httpsRequest(
       url,
       {
-        ...given,
+        ...omitUndefined(tls),
         agent,
         signal: AbortSignal.timeout(timeoutMs),
         method: body === undefined ? "GET" : "POST",

@@ -93,7 +93,7 @@ export class PublishedService implements Controller {
    * failed.
    */
   readonly tried: Promise<void>;
-  #resolveTried: () => void = () => {};
+  readonly #tried = Promise.withResolvers<void>();
 
   constructor(context: ControllerContext, options: PublishedServiceOptions) {
     this.name = options.name;
@@ -105,9 +105,7 @@ export class PublishedService implements Controller {
     this.#nodes = options.nodeName === undefined ? undefined : context.informer(NODES);
     this.#control = new SliceControl(context, MANAGED_BY, options.namespace);
     this.#queue = context.workQueue("published_service", () => this.#reconcile());
-    this.tried = new Promise((resolve) => {
-      this.#resolveTried = resolve;
-    });
+    this.tried = this.#tried.promise;
   }
 
   /** The current service. Undefined before it is created. */
@@ -211,7 +209,7 @@ export class PublishedService implements Controller {
     try {
       isMade = await this.#publish(this.#place);
     } finally {
-      if (isMade) this.#resolveTried();
+      if (isMade) this.#tried.resolve();
     }
   }
 

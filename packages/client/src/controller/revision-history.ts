@@ -5,7 +5,7 @@
 import {
   apiVersionOf,
   CONTROLLER_REVISIONS,
-  isApiError,
+  ifNew,
   keyOf,
   type Resource,
   type Stored,
@@ -125,11 +125,8 @@ export class RevisionHistory<O extends RevisionedWorkload> {
       data,
       revision,
     };
-    try {
-      return await client.create(CONTROLLER_REVISIONS, made);
-    } catch (error) {
-      if (!isApiError(error, "AlreadyExists")) throw error;
-    }
+    const created = await ifNew(client.create(CONTROLLER_REVISIONS, made));
+    if (created) return created;
     // The name is taken. Either we created the revision and lost the response, or the revision
     // belongs to someone else and the hash must change.
     const there = await client.get(CONTROLLER_REVISIONS, keyOf(made));

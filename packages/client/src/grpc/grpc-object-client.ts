@@ -30,7 +30,7 @@ import {
   UpdateObjectRequest,
   WatchObjectsRequest,
 } from "@sagong/api/gen/grpc/object";
-import { type Clock, delay, backoffMs } from "@sagong/base";
+import { type Clock, delay, backoffMs, omitUndefined } from "@sagong/base";
 import {
   type CallOptions,
   type Channel,
@@ -54,7 +54,6 @@ import type {
 } from "../object-client.ts";
 import { fromJsonBytes, toJsonBytes } from "./json-bytes.ts";
 import {
-  omitUndefined,
   toObjectName,
   toResourceName,
   objectOf,

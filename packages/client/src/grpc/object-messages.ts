@@ -29,15 +29,6 @@ export function toObjectName({ namespace, name }: ObjectKey): ObjectName {
   return ObjectName.create({ namespace: namespace ?? "", name });
 }
 
-/** Removes undefined fields, so that the message's defaults apply. */
-export function omitUndefined<T extends object>(
-  query: T,
-): { [Name in keyof T]?: Exclude<T[Name], undefined> } {
-  const entries = Object.entries(query).filter(([, value]) => value !== undefined);
-  // The entries are fields of T.
-  return Object.fromEntries(entries) as { [Name in keyof T]?: Exclude<T[Name], undefined> };
-}
-
 export function writeOptionFields({ fieldManager, dryRun }: WriteOptions): {
   readonly fieldManager: string;
   readonly dryRun: boolean;

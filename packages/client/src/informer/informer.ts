@@ -87,8 +87,7 @@ export class Informer<T extends KubeObject> {
   /** Cancels the current watch, so that another one starts immediately. */
   #watching = new AbortController();
   readonly #versionWaiters = new Set<VersionWaiter>();
-  readonly #synced: Promise<void>;
-  #resolveSynced: () => void = () => {};
+  readonly #synced = Promise.withResolvers<void>();
   readonly #objects = new ObjectStore<Stored<T>>();
   #version: string | undefined;
   #hasSynced = false;
@@ -99,9 +98,6 @@ export class Informer<T extends KubeObject> {
   constructor(options: InformerOptions<T>, dependencies: InformerDependencies) {
     this.#options = options;
     this.#dependencies = dependencies;
-    this.#synced = new Promise((resolve) => {
-      this.#resolveSynced = resolve;
-    });
     this.#tasks = new TaskGroup((error) =>
       dependencies.logger.error("informer stopped unexpectedly", {
         resource: options.resource.resource,
@@ -117,7 +113,7 @@ export class Informer<T extends KubeObject> {
 
   /** Resolves when all objects are loaded. Handlers are called from then on. */
   synced(): Promise<void> {
-    return this.#synced;
+    return this.#synced.promise;
   }
 
   get hasSynced(): boolean {
@@ -307,7 +303,7 @@ export class Informer<T extends KubeObject> {
     for (const [key, object] of fresh)
       if (object !== old.get(key)) this.#notifyChange(object, old.get(key));
     this.#hasSynced = true;
-    this.#resolveSynced();
+    this.#synced.resolve();
     this.#wakeVersionWaiters();
   }
 
@@ -316,7 +312,7 @@ export class Informer<T extends KubeObject> {
   }
 
   #releaseWaiters(): void {
-    this.#resolveSynced();
+    this.#synced.resolve();
     for (const { resolve } of this.#versionWaiters) resolve();
     this.#versionWaiters.clear();
   }

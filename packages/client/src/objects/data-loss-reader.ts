@@ -2,6 +2,7 @@
 import {
   apiVersionOf,
   ifFound,
+  ignoreApiError,
   isApiError,
   type KubeObject,
   NAMESPACES,
@@ -81,10 +82,7 @@ export class DataLossReader {
   /** A member of a team sees no volumes, and many clusters have no snapshots. */
   async #listIfAllowed(resource: Resource, namespace?: string): Promise<readonly DataHolder[]> {
     if (!this.#source.resources.byKind(apiVersionOf(resource), resource.kind)) return [];
-    return this.#list(resource, namespace).catch((error: unknown) => {
-      if (isApiError(error, "Forbidden")) return [];
-      throw error;
-    });
+    return (await ignoreApiError(this.#list(resource, namespace), "Forbidden")) ?? [];
   }
 
   async #read(

@@ -130,7 +130,7 @@ export class AttachDetachController implements Controller {
           metadata: { name: attachmentName(id, nodeName) },
           spec: { attacher: id.driver, nodeName, source: { persistentVolumeName: name } },
         };
-        // It may exist, although the informer has not seen it yet.
+        // The attachment may exist, although the informer has not seen it yet.
         await ifNew(client.create(VOLUME_ATTACHMENTS, attachment));
       }
     }

@@ -249,7 +249,7 @@ export class CsiProvisioner implements Controller {
       throw new DriverError(error);
     }
     const volume = volumeOf(wish, made, secrets);
-    // It may have been created before this process was restarted.
+    // The volume may have been created before this process was restarted.
     await ifNew(this.#context.client.create(VOLUMES, volume));
     this.#open.delete(key);
     const done = `Successfully provisioned volume ${volume.metadata.name}`;

@@ -165,15 +165,10 @@ export class GarbageCollector extends QueueController {
     // The kind is not served, or the owner is namespaced and the dependent is not. The owner's
     // state is unknown, so the dependent is kept.
     if (!resource || (resource.namespaced && namespace === undefined)) return "solid";
-    try {
-      const key = resource.namespaced ? { namespace, name: owner.name } : { name: owner.name };
-      const there = await this.context.client.get(resource, key);
-      if (there.metadata.uid !== owner.uid) return "dangling";
-      return isForegroundDeleting(there) ? "waiting" : "solid";
-    } catch (error) {
-      if (isApiError(error, "NotFound")) return "dangling";
-      throw error;
-    }
+    const key = resource.namespaced ? { namespace, name: owner.name } : { name: owner.name };
+    const there = await ifFound(this.context.client.get(resource, key));
+    if (!there || there.metadata.uid !== owner.uid) return "dangling";
+    return isForegroundDeleting(there) ? "waiting" : "solid";
   }
 
   /** Records why the dependent is deleted: its owner is in another namespace. */

@@ -3,7 +3,7 @@
  * (kube-controller-manager's node-ipam-controller, --allocate-node-cidrs). A node that already has
  * a range keeps it.
  */
-import { isApiError, NODES } from "@sagong/api";
+import { ignoreApiError, NODES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import {
   type ControllerContext,
@@ -64,13 +64,10 @@ export class NodeIpamController extends QueueController {
     }
     this.#promised.set(name, podCIDRs);
     const change = { metadata: { uid }, spec: { podCIDR: podCIDRs[0], podCIDRs } };
-    try {
-      await this.context.client.patch(NODES, { name }, change, { type: "merge" });
-    } catch (error) {
-      // The node is gone, was replaced, or got a range from another component. The informer reports
-      // each of these changes.
-      if (!isApiError(error, "NotFound", "Conflict", "Invalid")) throw error;
-    }
+    // The node may be gone or replaced, or have a range from another component. The informer
+    // reports each of these changes.
+    const write = this.context.client.patch(NODES, { name }, change, { type: "merge" });
+    await ignoreApiError(write, "NotFound", "Conflict", "Invalid");
   }
 
   /**

@@ -149,7 +149,7 @@ export class VolumeSnapshotController implements Controller {
         return;
       }
       case "create-content": {
-        // It may exist, although the informer has not seen it yet.
+        // The content may exist, although the informer has not seen it yet.
         await ifNew(client.create(CONTENTS, plan.content));
         const message = `Waiting for a snapshot ${key} to be created by the CSI driver.`;
         return this.#recordEvent(snapshot, { type: "Normal", reason: "CreatingSnapshot", message });

@@ -10,7 +10,7 @@ import { request as httpsRequest } from "node:https";
 import type { Stored } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { Binding, Node, Pod } from "@sagong/api/gen/core-v1";
-import { type Clock, errorText } from "@sagong/base";
+import { type Clock, errorText, omitUndefined } from "@sagong/base";
 import {
   KEEP_ALIVE_OPTIONS,
   OutgoingAgent,
@@ -227,6 +227,5 @@ function tlsOptions({ tls, isAnyServerTrusted }: ExtenderSettings): object {
     key: read(tls.keyData, tls.keyFile),
     ...serverNameOptions(tls.serverName),
   };
-  const given = Object.entries(pairs).filter(([, value]) => value !== undefined);
-  return { ...Object.fromEntries(given), rejectUnauthorized: !isAnyServerTrusted };
+  return { ...omitUndefined(pairs), rejectUnauthorized: !isAnyServerTrusted };
 }

@@ -87,7 +87,7 @@ export function extend(base: Environment = EMPTY, extension: Extension): Environ
 }
 
 /** Combines two type providers. The first one has priority. */
-function combineTypeProviders(first: TypeProvider, second: TypeProvider): TypeProvider {
+export function combineTypeProviders(first: TypeProvider, second: TypeProvider): TypeProvider {
   return {
     find: (name) => first.find(name) ?? second.find(name),
     fieldType: (type, field) => first.fieldType(type, field) ?? second.fieldType(type, field),

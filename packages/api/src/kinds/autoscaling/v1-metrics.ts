@@ -3,6 +3,7 @@
  * names and amounts, while v2 has metric and target objects (k8s.io/api autoscaling/v1, MetricSpec
  * and MetricStatus).
  */
+import { omitUndefined } from "@sagong/base";
 import type {
   CrossVersionObjectReference,
   MetricIdentifier,
@@ -73,7 +74,7 @@ export function toV2MetricSpec(old: OldMetric): MetricSpec {
 export function toV2MetricStatus(old: OldMetric): MetricStatus {
   const metric = convertSources<V1MetricSource, V2MetricSource>(old, (source, given) => ({
     ...toV2NameFields(source, given),
-    current: withoutUndefined(toV2Amounts(source, given, "current")),
+    current: omitUndefined(toV2Amounts(source, given, "current")),
   }));
   return metric as MetricStatus; // Rules report missing fields.
 }
@@ -84,14 +85,9 @@ function convertSources<From, To extends object>(
 ): Metric<To> {
   const sources = SOURCES.flatMap((source) => {
     const given = metric[source];
-    return given === undefined ? [] : [[source, withoutUndefined(convert(source, given))] as const];
+    return given === undefined ? [] : [[source, omitUndefined(convert(source, given))] as const];
   });
   return { type: metric.type, ...Object.fromEntries(sources) };
-}
-
-function withoutUndefined<T extends object>(value: T): T {
-  const entries = Object.entries(value).filter(([, inner]) => inner !== undefined);
-  return Object.fromEntries(entries) as T; // These fields are optional.
 }
 
 function toV1NameFields(source: Source, given: V2MetricSource): V1MetricSource {
@@ -105,7 +101,7 @@ function toV2NameFields(source: Source, given: V1MetricSource): V2MetricSource {
   if (source === "resource" || source === "containerResource") return { name, container };
   const selector = source === "external" ? given.metricSelector : given.selector;
   return {
-    metric: withoutUndefined({ name: metricName ?? "", selector }),
+    metric: omitUndefined({ name: metricName ?? "", selector }),
     describedObject: target,
   };
 }
@@ -148,7 +144,7 @@ function toV2Amounts(source: Source, given: V1MetricSource, prefix: "current" | 
 function targetOf(source: Source, amounts: Amounts): MetricTarget {
   const { value, averageValue, averageUtilization } = amounts;
   if (averageUtilization !== undefined)
-    return withoutUndefined({ type: "Utilization", averageUtilization, averageValue });
+    return omitUndefined({ type: "Utilization", averageUtilization, averageValue });
   const isValue = averageValue === undefined && (source === "external" || source === "object");
   return isValue ? { type: "Value", value } : { type: "AverageValue", averageValue };
 }

@@ -2,14 +2,9 @@
  * Converts events between events.k8s.io/v1 and the core group. Both APIs serve the same resource.
  * The core form is stored, and events.k8s.io renames some fields (KEP-383).
  */
+import { omitUndefined } from "@sagong/base";
 import type { Event as CoreEvent } from "../../gen/core-v1.ts";
 import type { Event } from "../../gen/events-v1.ts";
-
-/** Removes undefined fields, so that they stay absent. */
-function withoutUndefined<T extends object>(object: T): T {
-  const entries = Object.entries(object).filter(([, value]) => value !== undefined);
-  return Object.fromEntries(entries) as T; // The same fields, except undefined ones.
-}
 
 export function coreEventOf(event: Event): CoreEvent {
   const {
@@ -24,7 +19,7 @@ export function coreEventOf(event: Event): CoreEvent {
     apiVersion: _apiVersion,
     ...same
   } = event;
-  return withoutUndefined({
+  return omitUndefined({
     ...same,
     involvedObject: regarding ?? {},
     message: note,
@@ -52,7 +47,7 @@ export function eventsV1Of(event: CoreEvent): Omit<Event, "eventTime" | "series"
     apiVersion: _apiVersion,
     ...same
   } = event;
-  return withoutUndefined({
+  return omitUndefined({
     ...same,
     regarding: involvedObject,
     note: message,
