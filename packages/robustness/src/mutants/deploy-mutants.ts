@@ -120,7 +120,7 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
     class: "own: deploy",
     mistake: "a server with the only copy of a volume is removed without a question",
     file: "packages/orchestrator/src/machine/remove-machine.ts",
-    edits: [{ find: "if (!(await confirm()))", replace: "if (false)" }],
+    edits: [{ find: "if (!(await confirm(warning)))", replace: "if (false)" }],
     expects: ["last-copy"],
     hints: { seed: 7 },
     simulation: "year",
