@@ -5,17 +5,10 @@
  */
 import {
   AlarmAction,
-  AlarmRequest,
   AlarmType,
   ClusterService,
-  DefragmentRequest,
   MaintenanceService,
   type Member as EtcdMember,
-  MemberAddRequest,
-  MemberPromoteRequest,
-  MemberRemoveRequest,
-  MemberUpdateRequest,
-  MoveLeaderRequest,
   type EtcdClient,
 } from "../../client/index.ts";
 import type { CallOptions } from "../call-options.ts";
@@ -133,9 +126,12 @@ export class EtcdAdmin implements StoreAdmin {
     peerUrls: readonly string[],
     options: CallOptions & { readonly learner?: boolean | undefined } = {},
   ): Promise<Member> {
-    const request = MemberAddRequest.create({ peerUrls, isLearner: options.learner ?? false });
     const { memberAdd } = ClusterService.methods;
-    const { member } = await this.#client.call(memberAdd, request, options);
+    const { member } = await this.#client.call(
+      memberAdd,
+      { peerUrls, isLearner: options.learner ?? false },
+      options,
+    );
     if (!member)
       throw new Error("Cannot say which member was added: the store has not answered it");
     return memberOf(member);
@@ -143,22 +139,21 @@ export class EtcdAdmin implements StoreAdmin {
 
   async promoteMember(id: bigint, options?: CallOptions): Promise<void> {
     const { memberPromote } = ClusterService.methods;
-    await this.#client.call(memberPromote, MemberPromoteRequest.create({ id }), options);
+    await this.#client.call(memberPromote, { id }, options);
   }
 
   async moveMember(id: bigint, peerUrls: readonly string[], options?: CallOptions): Promise<void> {
-    const request = MemberUpdateRequest.create({ id, peerUrls });
-    await this.#client.call(ClusterService.methods.memberUpdate, request, options);
+    await this.#client.call(ClusterService.methods.memberUpdate, { id, peerUrls }, options);
   }
 
   async removeMember(id: bigint, options?: CallOptions): Promise<void> {
     const { memberRemove } = ClusterService.methods;
-    await this.#client.call(memberRemove, MemberRemoveRequest.create({ id }), options);
+    await this.#client.call(memberRemove, { id }, options);
   }
 
   async moveLeader(id: bigint, options?: CallOptions): Promise<void> {
     const { moveLeader } = MaintenanceService.methods;
-    await this.#client.call(moveLeader, MoveLeaderRequest.create({ targetId: id }), options);
+    await this.#client.call(moveLeader, { targetId: id }, options);
   }
 
   async alarms(options?: CallOptions): Promise<readonly Alarm[]> {
@@ -173,14 +168,17 @@ export class EtcdAdmin implements StoreAdmin {
     const { alarms } = await this.#client.alarms(options);
     const action = AlarmAction.DEACTIVATE;
     for (const { memberId, alarm } of alarms) {
-      const request = AlarmRequest.create({ action, memberId, alarm });
-      await this.#client.call(MaintenanceService.methods.alarm, request, options);
+      await this.#client.call(
+        MaintenanceService.methods.alarm,
+        { action, memberId, alarm },
+        options,
+      );
     }
   }
 
   async defragment(options?: CallOptions): Promise<void> {
     const { defragment } = MaintenanceService.methods;
-    await this.#client.call(defragment, DefragmentRequest.create(), options);
+    await this.#client.call(defragment, {}, options);
   }
 
   async *snapshot(options?: CallOptions): AsyncGenerator<Uint8Array> {

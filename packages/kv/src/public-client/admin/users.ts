@@ -3,27 +3,7 @@
  * short.
  */
 import { checkString, decodeUtf8 } from "@sagong/base";
-import {
-  AuthDisableRequest,
-  AuthEnableRequest,
-  AuthRoleAddRequest,
-  AuthRoleDeleteRequest,
-  AuthRoleGetRequest,
-  AuthRoleGrantPermissionRequest,
-  AuthRoleListRequest,
-  AuthRoleRevokePermissionRequest,
-  AuthService,
-  AuthUserAddRequest,
-  AuthUserChangePasswordRequest,
-  AuthUserDeleteRequest,
-  AuthUserGetRequest,
-  AuthUserGrantRoleRequest,
-  AuthUserListRequest,
-  AuthUserRevokeRoleRequest,
-  Permission,
-  PermissionType,
-  type EtcdClient,
-} from "../../client/index.ts";
+import { AuthService, Permission, PermissionType, type EtcdClient } from "../../client/index.ts";
 import { boundsOf, type KeyRange } from "../key-range.ts";
 
 /** Kind of access that a role has to keys. */
@@ -84,71 +64,66 @@ export class StoreUsers implements Users {
   }
 
   async enable(): Promise<void> {
-    await this.#client.call(methods.authEnable, AuthEnableRequest.create());
+    await this.#client.call(methods.authEnable, {});
   }
 
   async disable(): Promise<void> {
-    await this.#client.call(methods.authDisable, AuthDisableRequest.create());
+    await this.#client.call(methods.authDisable, {});
   }
 
   async add(name: string, password: string): Promise<void> {
     checkString("password", password);
-    await this.#client.call(methods.userAdd, AuthUserAddRequest.create({ name, password }));
+    await this.#client.call(methods.userAdd, { name, password });
   }
 
   async remove(name: string): Promise<void> {
-    await this.#client.call(methods.userDelete, AuthUserDeleteRequest.create({ name }));
+    await this.#client.call(methods.userDelete, { name });
   }
 
   async setPassword(name: string, password: string): Promise<void> {
     checkString("password", password);
-    const request = AuthUserChangePasswordRequest.create({ name, password });
-    await this.#client.call(methods.userChangePassword, request);
+    await this.#client.call(methods.userChangePassword, { name, password });
   }
 
   async list(): Promise<readonly string[]> {
-    return (await this.#client.call(methods.userList, AuthUserListRequest.create())).users;
+    return (await this.#client.call(methods.userList, {})).users;
   }
 
   async rolesOf(name: string): Promise<readonly string[]> {
-    return (await this.#client.call(methods.userGet, AuthUserGetRequest.create({ name }))).roles;
+    return (await this.#client.call(methods.userGet, { name })).roles;
   }
 
   async assign(name: string, role: string): Promise<void> {
-    const request = AuthUserGrantRoleRequest.create({ user: name, role });
-    await this.#client.call(methods.userGrantRole, request);
+    await this.#client.call(methods.userGrantRole, { user: name, role });
   }
 
   async unassign(name: string, role: string): Promise<void> {
-    const request = AuthUserRevokeRoleRequest.create({ name, role });
-    await this.#client.call(methods.userRevokeRole, request);
+    await this.#client.call(methods.userRevokeRole, { name, role });
   }
 
   async addRole(role: string): Promise<void> {
-    await this.#client.call(methods.roleAdd, AuthRoleAddRequest.create({ name: role }));
+    await this.#client.call(methods.roleAdd, { name: role });
   }
 
   async removeRole(role: string): Promise<void> {
-    await this.#client.call(methods.roleDelete, AuthRoleDeleteRequest.create({ role }));
+    await this.#client.call(methods.roleDelete, { role });
   }
 
   async roles(): Promise<readonly string[]> {
-    return (await this.#client.call(methods.roleList, AuthRoleListRequest.create())).roles;
+    return (await this.#client.call(methods.roleList, {})).roles;
   }
 
   async grant(role: string, access: Access, range: KeyRange): Promise<void> {
     const perm = Permission.create({ permType: ACCESS[access], ...boundsOf(range) });
-    const request = AuthRoleGrantPermissionRequest.create({ name: role, perm });
-    await this.#client.call(methods.roleGrantPermission, request);
+    await this.#client.call(methods.roleGrantPermission, { name: role, perm });
   }
 
   async revoke(role: string, range: KeyRange): Promise<void> {
-    const request = AuthRoleRevokePermissionRequest.create({ role, ...boundsOf(range) });
-    await this.#client.call(methods.roleRevokePermission, request);
+    await this.#client.call(methods.roleRevokePermission, { role, ...boundsOf(range) });
   }
 
   async grantsOf(role: string): Promise<readonly Grant[]> {
-    const { perm } = await this.#client.call(methods.roleGet, AuthRoleGetRequest.create({ role }));
+    const { perm } = await this.#client.call(methods.roleGet, { role });
     return perm.map(({ permType, key, rangeEnd }) => ({
       access: accessOf(permType),
       from: decodeUtf8(key),
