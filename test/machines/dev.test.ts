@@ -243,6 +243,7 @@ services:
 
   it("keeps a container's files through Ctrl-C and a start of other services, until down", async () => {
     onTestFinished(async () => void (await verb("down")));
+    await verb("down"); // An earlier test may have left stopped containers.
     await startDev("kept", "web");
     for (const [service, path] of [
       ["kept", "/note"],
