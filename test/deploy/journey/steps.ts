@@ -77,6 +77,11 @@ export async function runStep(
     return { name, hasPassed: true, text };
   } catch (error) {
     console.log(`${name}: FAILED: ${inspect(error)}`);
+    // The servers and their journals are removed at the end.
+    for (const server of journey.servers) {
+      const read = server.run("journalctl --unit=sagong --no-pager --lines=30");
+      console.log(`${server.name}: ${await read.then(({ stdout }) => stdout, errorText)}`);
+    }
     return { name, hasPassed: false, text: errorText(error) };
   }
 }
