@@ -109,6 +109,6 @@ export type HostProcessVerdict =
 /** Releases devices of pods. */
 export interface PodDevices {
   holdsResourcesOf(pod: Pod): boolean;
-  /** Idempotent. Rejects if a driver does not respond. */
+  /** Releases devices and CSI volumes. Idempotent. Rejects if a driver does not respond. */
   release(podUid: string): Promise<void>;
 }

@@ -1,5 +1,5 @@
 /**
- * Runs one pod according to its spec: observes, plans, acts and reports. There is one worker per
+ * Runs one pod according to its spec: observes, plans, reports and acts. There is one worker per
  * pod uid. Its loop (pod-loop.ts) wakes when the spec, the containers or the probes change, and at
  * the times that the plan requests.
  *
@@ -320,7 +320,7 @@ export class PodWorker {
     onStatus(this.#pod, this.#reported);
   }
 
-  /** Removes secrets, and releases the devices for other pods. Failures are tried again. */
+  /** Removes secrets, and releases devices and CSI volumes for other pods. Failures are tried again. */
   #releaseResources(): void {
     const { devices } = this.#dependencies;
     if (this.#running.length > 0) return;
