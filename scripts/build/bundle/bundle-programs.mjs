@@ -43,8 +43,11 @@ export async function bundlePrograms({ root, folder, external, isQuick = false }
     external: [...external],
     // Sagong's modules have no side effects when they are loaded. Therefore a command loads only
     // the code that it uses, not everything in the same `index.ts`. As a result, `sagong node`
-    // loads half as much code, and `sagong kv` a sixth.
-    treeshake: { moduleSideEffects: (id) => !id.startsWith(join(root, "packages/")) },
+    // loads half as much code, and `sagong kv` a sixth. Each command would also load 35 kB of
+    // unused decoders from @exodus/bytes.
+    treeshake: {
+      moduleSideEffects: (id) => !id.startsWith(join(root, "packages/")) && !id.includes("@exodus"),
+    },
     resolve: { conditionNames: ["node", "import", "default"] },
   };
   const bundle = await rolldown({

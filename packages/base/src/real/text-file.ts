@@ -1,10 +1,10 @@
 /**
  * Decodes the files that people write. They are UTF-8, unless a byte order mark says UTF-16, as
- * after PowerShell's `>`. The library is the "decode" of the WHATWG Encoding Standard.
+ * after PowerShell's `>`.
  */
 import { isUtf8 } from "node:buffer";
 import { readFileSync } from "node:fs";
-import { legacyHookDecode } from "@exodus/bytes/encoding-lite.js";
+import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
 
 export interface TextOptions {
   readonly ErrorType?: new (message: string) => Error;
@@ -19,7 +19,7 @@ export function readTextFile(path: string, options?: TextOptions): string {
 
 /** For files of which only ASCII matters, such as PEM. Invalid bytes become U+FFFD. */
 export function readAsciiFile(path: string): string {
-  return legacyHookDecode(readFileSync(path));
+  return decode(readFileSync(path));
 }
 
 /** Throws if the bytes have another encoding, whose letters would be read wrongly. */
@@ -28,7 +28,7 @@ export function decodeText(
   source: string,
   { ErrorType = Error, skipsComments = false }: TextOptions = {},
 ): string {
-  const text = legacyHookDecode(bytes);
+  const text = decode(bytes);
   // U+FFFD stands for invalid bytes. Zeros come from UTF-32, or from UTF-16 without its mark.
   const damage = isUtf8(bytes) ? /\0/ : /[\0\uFFFD]/;
   const checked = skipsComments ? text.replaceAll(/^[ \t]*#[^\0\r\n]*/gm, "") : text;
@@ -36,4 +36,9 @@ export function decodeText(
   if (at < 0) return text;
   const line = checked.slice(0, at).split("\n").length;
   throw new ErrorType(`cannot read ${source}: line ${line} is not UTF-8: save the file as UTF-8`);
+}
+
+/** The "decode" of the WHATWG Encoding Standard. Node's decoder removes the mark. */
+function decode(bytes: Uint8Array): string {
+  return new TextDecoder(getBOMEncoding(bytes) ?? "utf-8").decode(bytes);
 }
