@@ -4,7 +4,7 @@
  */
 import { setImmediate } from "node:timers/promises";
 import { connectStore } from "@sagong/orchestrator/client";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { retryUntil } from "../support/until.ts";
 import { startProxiedMembers } from "./proxied-members.ts";
 

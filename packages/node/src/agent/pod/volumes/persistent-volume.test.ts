@@ -16,6 +16,7 @@ describe.each(["local", "hostPath"])("a PersistentVolume with a %s folder", (typ
     const context = {
       pod: { metadata: { name: "web", namespace: "default" }, spec: { volumes } },
       podDir: join(path, "pods", "web"),
+      node: {},
       sources: { requireDevices: async () => {}, volumeOfClaim: async () => volume },
     } as unknown as VolumeContext;
     const [failure] = await prepareVolumes(context);
