@@ -48,7 +48,11 @@ export function normalizeYamlText(text: string): string {
 export function findYamlProblem(document: Document, text: string): YamlProblem | undefined {
   const [error] = document.errors;
   if (!error)
-    return suspiciousCharacterAtKey(document, text) ?? findUnresolvedAlias(document, text);
+    return (
+      suspiciousCharacterAtKey(document, text) ??
+      findUnresolvedAlias(document, text) ??
+      findTagAlone(document)
+    );
   const [at] = error.pos;
   if (error.code === "MULTIPLE_DOCS") return { at, why: "a second document begins, expected one" };
   const help = error.code === "TAB_AS_INDENT" ? ": write spaces" : "";
@@ -65,6 +69,24 @@ export function withoutQuotedYaml(message: string): string {
   return message
     .replace(/(?<=[a-z)]|YAML): [\s\S]*|(?<=^Invalid escape sequence)[\s\S]*/, "")
     .replace(/^The \S+ tag has/, "A tag has");
+}
+
+/** Files that are merged give a meaning to two tags. */
+const UNKNOWN_TAG = /^!(?!reset$|override$)./;
+
+/** Finds a value such as `!secret`. YAML reads it as an unknown tag, and the value as empty. */
+function findTagAlone(document: Document): YamlProblem | undefined {
+  let fault: YamlProblem | undefined;
+  if (!document.warnings.some(({ code }) => code === "TAG_RESOLVE_FAILED")) return fault;
+  visit(document, {
+    Scalar: (_key, { tag = "", range }) => {
+      const [start, end] = range ?? [0, 1];
+      if (start !== end || !UNKNOWN_TAG.test(tag)) return undefined;
+      fault = { at: start, why: "a tag has no value: quote a text that begins with !" };
+      return visit.BREAK;
+    },
+  });
+  return fault;
 }
 
 /** Finds an alias without an anchor. The library would report its name, but not its place. */

@@ -3,7 +3,13 @@
  * escapes, comments, `export` and references to other variables. Pure.
  */
 import { ImportError } from "../source/import-error.ts";
-import { type InsertedSize, interpolate, variableOf, type Variables } from "./interpolate.ts";
+import {
+  describeUnset,
+  type InsertedSize,
+  interpolate,
+  variableOf,
+  type Variables,
+} from "./interpolate.ts";
 
 export interface DotenvOptions {
   readonly source: string;
@@ -61,6 +67,7 @@ class DotenvReader {
   /** Line on which the last quoted value ended. Another entry may follow there. */
   #quoteLine = 0;
   #place = "";
+  #key = "";
 
   constructor(text: string, options: DotenvOptions) {
     this.#text = text;
@@ -93,6 +100,7 @@ class DotenvReader {
     if (name === "") return this.#skipLine("has a value without a name");
     if (!COMPOSE_NAME.test(name))
       this.#warn("has a name that Compose refuses: expected letters, digits, _, . and -");
+    this.#key = name;
     this.#set(name, separator === undefined ? undefined : this.#readValue());
   }
 
@@ -128,10 +136,7 @@ class DotenvReader {
     return interpolate(text, this.#known, {
       path: this.#place,
       inserted: this.#inserted,
-      onMissing: (name) =>
-        this.#warn(`uses the variable ${name}, which is not set: it is replaced by an empty text`, {
-          isUnset: true,
-        }),
+      onMissing: (name) => this.#warn(describeUnset(name, this.#key, text), { isUnset: true }),
     });
   }
 

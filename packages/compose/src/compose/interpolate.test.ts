@@ -33,7 +33,7 @@ describe("interpolate()", () => {
 
   it.each([
     ["${NONE:?say which}", "services.web.image needs the variable NONE: say which"],
-    ["${SET", "services.web.image has an unknown form of a variable: ${SET…"],
+    ["${SET", "services.web.image has an unknown form of a variable after ${ (write $$"],
     [
       "${NONE:-x",
       'services.web.image has a variable without the closing "}" (write $$ for a dollar sign)',

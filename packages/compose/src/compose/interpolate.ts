@@ -6,6 +6,7 @@
 import { ImportError } from "../source/import-error.ts";
 import type { Remarks } from "../source/remarks.ts";
 import { memberPath } from "../source/fields.ts";
+import { isSecretValue } from "../source/secret-values.ts";
 import { isSourceList, isSourceMap, type SourceTree } from "../source/source-tree.ts";
 
 export type Variables = Readonly<Record<string, string | undefined>>;
@@ -43,11 +44,9 @@ export function interpolateTree(
       path,
       inserted,
       onMissing: (name) => {
-        remarks.addWarning(
-          path,
-          `uses the variable ${name}, which is not set: it is replaced by an empty text`,
-          { isUnset: true },
-        );
+        // An entry of a list has its key in its text.
+        const key = path.endsWith("]") ? (tree.split("=", 1)[0] ?? "") : path;
+        remarks.addWarning(path, describeUnset(name, key, tree), { isUnset: true });
       },
     });
   }
@@ -63,6 +62,14 @@ export function interpolateTree(
       interpolateTree(value, variables, { path: memberPath(path, key), remarks, inserted }),
     ]),
   );
+}
+
+/** The warning for a variable in the value of `key`. A password with a dollar sign is not quoted. */
+export function describeUnset(name: string, key: string, value: string): string {
+  const isDeliberate = name === name.toUpperCase() || value.includes(`\${${name}`);
+  return isDeliberate || !isSecretValue(key, value)
+    ? `uses the variable ${name}, which is not set: it is replaced by an empty text`
+    : "has a $ in a secret, so the word after it is replaced by an empty text: write $$ for a dollar sign";
 }
 
 interface InterpolationContext {
@@ -122,7 +129,9 @@ class Interpolation {
     if (!head.startsWith("{")) return { value: "$", end };
     if (name === undefined) throw this.#syntaxError("has a variable without a name: ${}");
     if (operator === undefined)
-      throw this.#syntaxError(`has an unknown form of a variable: \${${name}…`);
+      throw this.#syntaxError(
+        "has an unknown form of a variable after ${ (write $$ for a dollar sign)",
+      );
     if (operator === "}") return { value: this.#insert(name), end };
     const close = closingBrace(text, end);
     if (close < 0)
