@@ -205,7 +205,12 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
       const claim = { ...options, networkKind: kind, isNetworkChosen: isChosen };
       await restoreNewCluster(restoreFrom, claim, io);
     }
-    const chosenNodes = chooseNodes(rest.nodes ?? readNodeCount(dataDir), simulatedNodes);
+    const formerNodes = readNodeCount(dataDir);
+    const chosenNodes = chooseNodes(rest.nodes ?? formerNodes, simulatedNodes);
+    if (formerNodes !== undefined && formerNodes > (chosenNodes.nodes ?? 0))
+      progress.say(
+        `The cluster had ${formerNodes} nodes. The pods and volumes of each omitted node are unavailable until you start with --nodes ${formerNodes}.`,
+      );
     const network = choose(); // A backup brings its own network.
     const { kind, isChosen } = network;
     if (kind !== "pods" && options.advertiseAddress !== undefined)

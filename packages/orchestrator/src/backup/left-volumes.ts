@@ -14,5 +14,5 @@ export function listClusterFolders(dataDir: string): readonly FilledFolder[] {
 export function describeLeftFolder({ path, claim }: FilledFolder): string {
   return claim === undefined
     ? `${path} has files of an unknown claim, and the cluster has no volume for them. Copy what you need into a claim, and delete the folder`
-    : `${path} has files of the claim ${claim}, but the cluster has no volume for them. Create the claim and its pod again: the pod waits, and sagong why shows how to give it the files. If you do not need them, delete the folder`;
+    : `${path} has files of the claim ${claim}, but the cluster has no volume for them. If the claim and its pod are missing, create them again. If the pod waits, sagong why shows how to give it the files. If you do not need them, delete the folder`;
 }

@@ -32,7 +32,10 @@ export interface AppVolume extends SavedClaim, ClaimPlace {
 export function chooseClaims(app: AppState, names: readonly string[]): readonly ClaimPlace[] {
   return names.map((claimName) => {
     const claim = app.claims.find(({ metadata }) => metadata.name === claimName);
-    if (!claim) throw new CommandError(`the namespace ${app.namespace} has no claim ${claimName}`);
+    if (!claim)
+      throw new CommandError(
+        `the namespace ${app.namespace} has no claim ${claimName}: to look in another one, add --namespace`,
+      );
     const volume = volumeOf(app, claimName);
     // Any user can name the volume of another namespace in a claim.
     if (!volume || !isBoundTo(volume, claim))

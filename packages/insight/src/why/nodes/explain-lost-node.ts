@@ -81,6 +81,6 @@ function isMovable(pod: Pod): boolean {
 export function startHelp({ metadata: { name }, status }: Node): string {
   const isSagong = status?.nodeInfo?.kubeletVersion.includes("sagong") ?? false;
   return isSagong
-    ? `check that the machine ${name} runs and has a network; on it, type "systemctl restart sagong", or start the command again that ran there: sagong start, join or node`
+    ? `check that the machine ${name} runs and has a network; on it, type "systemctl restart sagong", or start the command again that ran there: sagong start with all its --nodes, join or node`
     : `check that the machine ${name} runs and has a network; on it, type "systemctl restart kubelet"`;
 }
