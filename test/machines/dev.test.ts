@@ -241,7 +241,7 @@ services:
     expect(await verb("exec", "kept", "cat", "/note")).toMatchObject({ stdout: "mine\n" });
   });
 
-  it("keeps a container's files through Ctrl-C and a start of other services, until down", async () => {
+  it("keeps a container's files through Ctrl-C and other commands, until down", async () => {
     onTestFinished(async () => void (await verb("down")));
     await verb("down"); // An earlier test may have left stopped containers.
     await startDev("kept", "web");
@@ -263,6 +263,11 @@ services:
       expect(said.match(/^kept +\| .*/gm)).toEqual([expect.stringMatching(/\| run run$/)]);
     });
     expect(said).not.toMatch(/exit|not started/);
+    await pressCtrlC();
+    expect(await verb("run", "--rm", "kept", "true")).toMatchObject({ code: 0 });
+    await startDev("kept", "web");
+    expect(await verb("exec", "kept", "cat", "/note")).toMatchObject({ stdout: "mine\n" });
+    expect(await answer(webPort, "/note")).toBe("mine\n");
     await pressCtrlC();
     expect(await verb("down")).toMatchObject({ code: 0 });
     expect(await finish("up", "-d", "kept")).toMatchObject({ code: 0 });

@@ -121,7 +121,7 @@ export async function deploy(
   await applyStage(given, foundations, options);
   const session = first.length > 0 ? { ...given, resources: await discover(given.calls) } : given;
   const targets = rest.map((manifest) => manifestTarget(manifest, session));
-  const stopped = options.hasLeftovers ? await listStoppedOthers(session, options) : [];
+  const stopped = options.hasLeftovers ? await listStoppedOthers(session, targets, options) : [];
   await endOldWriters(session, targets, stopped, options);
   const ports = targets.filter((one) => publishesPorts(one, options));
   const others = targets.filter((one) => !ports.includes(one) && !serviceOf(one, options));
@@ -140,11 +140,13 @@ export async function deploy(
 /** The stopped services that this deployment lacks. They keep their files until `down`. */
 async function listStoppedOthers(
   session: Session,
-  { project, services }: DeployOptions,
+  targets: readonly ManifestTarget[],
+  { project }: DeployOptions,
 ): Promise<readonly App[]> {
+  const deployed = targets.filter(({ object }) => templateOf(object)).map(({ name }) => name);
   const [apps, pods] = await Promise.all([listApps(session, project), listPods(session)]);
   return apps.filter(
-    (app) => !services.has(app.name) && currentPods(app, pods).some(isStopRequested),
+    (app) => !deployed.includes(app.name) && currentPods(app, pods).some(isStopRequested),
   );
 }
 

@@ -57,8 +57,8 @@ export interface LiveProjectOptions extends CommandContext {
   /** Resolves when the cluster's pod check has passed. */
   readonly podsWork: Promise<void>;
   readonly namespace: string;
-  /** Whether the project has stopped containers, which own the files that they have written. */
-  readonly wasStopped: boolean;
+  /** Whether an earlier command has left containers, which own the files that they have written. */
+  readonly hasContainers: boolean;
   readonly watchesFiles: boolean;
   /** If false, each container begins with new anonymous volumes. */
   readonly keepsAnonymousVolumes: boolean;
@@ -123,9 +123,9 @@ export class LiveProject {
 
   /** Builds and deploys everything. */
   async start(): Promise<void> {
-    const { dataDir, early, namespace, wasStopped } = this.#options;
+    const { dataDir, early, namespace, hasContainers } = this.#options;
     const kept = this.#project.workloads.map(({ name }) => name);
-    if (!wasStopped) emptyToolFolder(dataDir, SHARED, namespace, kept);
+    if (!hasContainers) emptyToolFolder(dataDir, SHARED, namespace, kept);
     claimToolFolder(dataDir, VOLUMES); // A folder of the user works too, but --reset leaves it.
     await this.#prepareAll(this.#project.workloads, early, { keepsOldImages: false });
     await this.#deploy();
@@ -291,7 +291,7 @@ export class LiveProject {
     if (image) await shareImage?.(image, context);
     const parent = join(dataDir, SHARED, namespace, name);
     const key = stagingKey(workload, { image, withoutRoot, dataDir });
-    const kept = known ? undefined : reuseUnchangedFiles(parent, key, this.#options.wasStopped);
+    const kept = known ? undefined : reuseUnchangedFiles(parent, key, this.#options.hasContainers);
     // Running containers keep their old folder. The new folder makes the cluster replace them.
     const folder = join(parent, String(this.#shared++));
     const staged = kept ?? (await stageFiles(workload, { ...context, folder }));

@@ -202,6 +202,7 @@ export class ProjectHost {
     const early =
       this.#options.early ??
       new ServiceBuilds(project.workloads, { io, clock, say: progress.say, dataDir });
+    const hasContainers = this.#options.record.runs !== undefined;
     const live = new LiveProject(project, {
       io,
       clock,
@@ -214,7 +215,7 @@ export class ProjectHost {
       podsWork: this.#podCheck.ended,
       timeoutMs: request.timeoutMs,
       shareImage: cluster.shareImage,
-      wasStopped: this.#options.record.runs === "stopped",
+      hasContainers,
       watchesFiles: mode !== "test",
       keepsAnonymousVolumes: mode !== "test",
       announce: (state) => mode === "foreground" && progress.say(`${state}. Ctrl-C stops it.`),
