@@ -85,6 +85,7 @@ services:
   kept:
     build: { context: api, dockerfile: api.Dockerfile }
     command: ["sh", "-c", "echo run >>/runs; echo $$(cat /runs); exec sleep 600"]
+    volumes: [/state]
     develop: { watch: [{ action: restart, path: settings }] }
     depends_on: [api]
   n:
@@ -264,6 +265,7 @@ services:
     });
     expect(said).not.toMatch(/exit|not started/);
     await pressCtrlC();
+    expect(await finish("up", "--test", "true", "kept")).toMatchObject({ code: 0 });
     expect(await verb("run", "--rm", "kept", "true")).toMatchObject({ code: 0 });
     await startDev("kept", "web");
     expect(await verb("exec", "kept", "cat", "/note")).toMatchObject({ stdout: "mine\n" });

@@ -63,7 +63,7 @@ export interface HostOptions extends CommandContext {
   readonly dataDir: string;
   readonly record: ProjectRecord;
   readonly cluster: Pick<DevCluster, "isOwn" | "shareImage">;
-  /** `test` watches no files and keeps no anonymous volumes. `background` shows no logs. */
+  /** `test` watches no files. `background` shows no logs. */
   readonly mode: "foreground" | "test" | "background";
   /** Services whose logs are shown. Empty: all. */
   readonly shown: readonly string[];
@@ -217,7 +217,7 @@ export class ProjectHost {
       shareImage: cluster.shareImage,
       hasContainers,
       watchesFiles: mode !== "test",
-      keepsAnonymousVolumes: mode !== "test",
+      keepsAnonymousVolumes: mode !== "test" || hasContainers,
       announce: (state) => mode === "foreground" && progress.say(`${state}. Ctrl-C stops it.`),
       load: () => this.#load(),
       deploy: (manifests) => this.#deploy(manifests),

@@ -62,7 +62,7 @@ export async function runInForeground(
   const mode = test === undefined ? "foreground" : "test";
   // A test leaves no containers of its own, but must not remove those of an earlier command.
   const keepsContainers =
-    test === undefined || readProject(place.dataDir, place.namespace).runs === "stopped";
+    test === undefined || readProject(place.dataDir, place.namespace).runs !== undefined;
   const run = async (host: ProjectHost): Promise<number> => {
     if (test !== undefined)
       return runTest(test, { place, answer: await host.up(request, io.signal) }, context);
