@@ -265,6 +265,10 @@ services:
     });
     expect(said).not.toMatch(/exit|not started/);
     await pressCtrlC();
+    renameSync(app, `${app}2`);
+    const moved = await run(process.execPath, [SAGONG, "dev", "-d"], { cwd: `${app}2`, env });
+    renameSync(`${app}2`, app);
+    expect(moved).toMatchObject({ code: 1, stderr: expect.stringContaining(`created in ${app},`) });
     expect(await finish("up", "--test", "true", "kept")).toMatchObject({ code: 0 });
     expect(await verb("run", "--rm", "kept", "true")).toMatchObject({ code: 0 });
     await startDev("kept", "web");

@@ -280,6 +280,7 @@ export class ProjectHost {
     const runs = mode === "background" ? "background" : "foreground";
     this.#save({
       ...projectIdentityFields(dataDir, project),
+      paths: [project.folder, dataDir],
       runs,
       services: running,
       // A container of an earlier request may still run.

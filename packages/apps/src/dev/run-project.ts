@@ -1,6 +1,6 @@
 /** Runs `sagong dev`, from starting the cluster to stopping it. */
 import { existsSync, globSync, readdirSync } from "node:fs";
-import { EXIT_FAILURE, EXIT_OK, rewriteCommandHints } from "@sagong/base/terminal";
+import { EXIT_FAILURE, EXIT_OK, type Io, rewriteCommandHints } from "@sagong/base/terminal";
 import { CommandError } from "@sagong/client/session";
 import { type CommandContext, removeDataDir, stopCluster } from "@sagong/orchestrator/parts";
 import { ServiceBuilds } from "../project/build/service-builds.ts";
@@ -91,13 +91,14 @@ export async function runProject(options: DevOptions, context: CommandContext): 
 
 /** Reads the services that the request starts, and prints the warnings about them. */
 export async function readServices(
-  { request }: DevOptions,
+  { request, dataDir, reset, resetAll }: DevOptions,
   { io, progress }: CommandContext,
 ): Promise<DevProject> {
   const { choice } = request;
   const { project } = await loadServices({ ...request, kept: [] }, (withAllProfiles) =>
     loadProject(withAllProfiles ? { ...choice, profiles: ["*"] } : choice, io),
   );
+  if (!reset && !resetAll) checkNotMoved(project, dataDir, io);
   for (const warning of project.warnings) progress.say(remarkLine(warning));
   return project;
 }
@@ -164,6 +165,17 @@ function serviceBuilds(
 function processOf(project: DevProject, dataDir: string): ProjectProcess | undefined {
   const record = findProject(dataDir, project);
   return record && findProjectProcess({ dataDir, namespace: record.namespace });
+}
+
+/** Containers depend on the name and the paths of their project, so a start would replace them. */
+function checkNotMoved(project: DevProject, dataDir: string, { env }: Io): void {
+  const { runs, isCompose, paths = [] } = findProject(dataDir, project) ?? {};
+  const old = paths.find((path, at) => path !== [project.folder, dataDir][at]);
+  if (!runs || !isCompose || old === undefined) return;
+  const down = rewriteCommandHints("sagong dev down", env);
+  throw new CommandError(
+    `the containers of this project were created in ${old}, and cannot move. To keep their files, move the folder back. To discard them and keep only the named volumes, run ${down}`,
+  );
 }
 
 /** Throws `CommandError` if a reset would delete the data of another project. */

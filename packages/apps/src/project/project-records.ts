@@ -53,6 +53,8 @@ export interface ProjectRecord {
   /** The way the project was started, or `stopped` after Ctrl-C. Undefined if it has no objects in the cluster. */
   readonly runs?: "foreground" | "background" | "stopped" | undefined;
   readonly isCompose?: boolean | undefined;
+  /** The absolute paths of the project's folder and of the data folder at the last start. */
+  readonly paths?: readonly string[] | undefined;
   /** The services that were started. */
   readonly services: readonly string[];
 }
