@@ -254,8 +254,10 @@ services:
         code: 0,
       });
     await pressCtrlC();
+    expect((await verb("ps", "-a", "kept")).stdout).toMatch(/PORTS\nkept +shop-kept +exited .*\n$/);
     await startDev("api");
-    expect(await verb("ps", "-a", "--services")).toMatchObject({ stdout: "api\n" });
+    expect(await verb("ps", "--services")).toMatchObject({ stdout: "api\n" });
+    expect(await verb("ps", "-a", "--services")).toMatchObject({ stdout: "api\nkept\nweb\n" });
     await pressCtrlC();
     await startDev("kept", "web");
     expect(await verb("exec", "kept", "cat", "/note")).toMatchObject({ stdout: "mine\n" });
@@ -276,6 +278,7 @@ services:
     expect(await answer(webPort, "/note")).toBe("mine\n");
     await pressCtrlC();
     expect(await verb("down")).toMatchObject({ code: 0 });
+    expect(await verb("ps", "-a", "--services")).toMatchObject({ stdout: "" });
     expect(await finish("up", "-d", "kept")).toMatchObject({ code: 0 });
     expect(await verb("exec", "kept", "cat", "/note")).toMatchObject({ code: 1 });
   });

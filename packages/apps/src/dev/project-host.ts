@@ -283,6 +283,7 @@ export class ProjectHost {
       paths: [project.folder, dataDir],
       runs,
       services: running,
+      stopped: this.#record.stopped?.filter(({ service }) => !running.includes(service)),
       // A container of an earlier request may still run.
       mounted: [...new Set([...(this.#record.mounted ?? []), ...mountedVolumes(dataDir, project)])],
       isCompose: services.size > 0,

@@ -1,10 +1,10 @@
 /** Removes or stops the containers of a project. */
-import { STOP_REQUEST } from "@sagong/addons/annotations";
+import { serviceState, STOP_REQUEST } from "@sagong/addons/annotations";
 import { ifFound, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Session, withTimeout } from "@sagong/client/session";
 import { type App, isRunning, listApps, ONE_OFF_LABEL } from "../project/project-apps.ts";
-import { readProject, writeProject } from "../project/project-records.ts";
+import { readProject, type StoppedContainer, writeProject } from "../project/project-records.ts";
 import { pruneProjectObjects, withConfigs } from "./apply-app.ts";
 import type { ProjectLocation } from "./projects/project-process.ts";
 import {
@@ -28,7 +28,7 @@ export async function removeApp(
   const apps = await listApps(session, record.label);
   await removeOneOffs(session, record.label);
   await pruneProjectObjects(session, record.label);
-  writeProject(dataDir, { ...record, runs: undefined, services: [], mounted: [] });
+  writeProject(dataDir, { ...record, runs: undefined, services: [], mounted: [], stopped: [] });
   if (waits) await waitForEnd(session, record.label, apps, () => true);
 }
 
@@ -46,8 +46,24 @@ export async function stopProject(
     await sendRequest(session, pod, STOP_REQUEST);
   // The Services go, too, which frees their ports.
   await pruneProjectObjects(session, record.label, kept.flatMap(withConfigs));
-  writeProject(dataDir, { ...record, runs: "stopped", services: [] });
+  const ending = { ...record, runs: "stopped", services: [] } as const;
+  writeProject(dataDir, ending);
   await waitForEnd(session, record.label, apps, isRunning);
+  writeProject(dataDir, { ...ending, stopped: describeContainers(kept, await listPods(session)) });
+}
+
+function describeContainers(
+  apps: readonly App[],
+  pods: readonly Pod[],
+): readonly StoppedContainer[] {
+  return apps.flatMap((app) =>
+    currentPods(app, pods).map((pod) => {
+      const { name = "", image = "" } = pod.spec?.containers[0] ?? {};
+      const metadata = { name: pod.metadata.name ?? "" };
+      const short = { metadata, spec: { containers: [{ name, image }] } };
+      return { service: app.service, pod: short, state: serviceState(pod, pods) };
+    }),
+  );
 }
 
 async function removeOneOffs({ calls }: Session, label: string): Promise<void> {

@@ -14,6 +14,8 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
+import type { ServiceState } from "@sagong/addons/annotations";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText, hasCode } from "@sagong/base";
 import { replaceFile } from "@sagong/base/real";
 import { CommandError } from "@sagong/client/session";
@@ -55,8 +57,17 @@ export interface ProjectRecord {
   readonly isCompose?: boolean | undefined;
   /** The absolute paths of the project's folder and of the data folder at the last start. */
   readonly paths?: readonly string[] | undefined;
+  /** The containers that Ctrl-C has stopped. `ps` shows them without a running cluster. */
+  readonly stopped?: readonly StoppedContainer[] | undefined;
   /** The services that were started. */
   readonly services: readonly string[];
+}
+
+export interface StoppedContainer {
+  readonly service: string;
+  /** Has only the pod's name and image. */
+  readonly pod: Pod;
+  readonly state: ServiceState;
 }
 
 /** Namespace of a cluster's first project. */

@@ -2,6 +2,7 @@
 import {
   containersText,
   findProjectProcess,
+  findRecord,
   listContainers,
   type ListOptions,
   type PortsAnswer,
@@ -42,10 +43,17 @@ export function psVerb(args: readonly string[], io: Io): Promise<number> {
   return parseAndRun({ program: addProjectFlags(program), args, io }, async (context) => {
     const flags = program.opts<ProjectFlags & ListOptions>();
     const choice = projectChoice(flags);
+    const names = program.args;
+    const stopped = ((await findRecord(choice, io))?.stopped ?? [])
+      .filter(({ service }) => names.length === 0 || names.includes(service))
+      .map((one) => ({ ...one, isOneOff: false, ports: [] }));
+    const others = names.filter((name) => stopped.every(({ service }) => service !== name));
     const found = await withRunningProject(choice, context, async (project) =>
-      listContainers(project, program.args, await requestPublishedPorts(project, choice.dataDir)),
+      names.length > 0 && others.length === 0
+        ? []
+        : listContainers(project, others, await requestPublishedPorts(project, choice.dataDir)),
     );
-    io.out(containersText(found ?? [], flags, styleOf(io)));
+    io.out(containersText([...(found ?? []), ...stopped], flags, styleOf(io)));
     return EXIT_OK;
   });
 }
