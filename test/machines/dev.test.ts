@@ -85,7 +85,7 @@ services:
   kept:
     build: { context: api, dockerfile: api.Dockerfile }
     command: ["sh", "-c", "echo run >>/runs; echo $$(cat /runs); exec sleep 600"]
-    volumes: [/state]
+    volumes: [/state, "./motd:/motd"]
     develop: { watch: [{ action: restart, path: settings }] }
     depends_on: [api]
   n:
@@ -111,6 +111,7 @@ services:
     write("web/site/index.html", "first");
     write("data/index.html", "data");
     write("settings", "");
+    write("motd", "first");
     write("compose.yaml", compose("hello"));
     await startDev();
   }, LIMIT_MS);
@@ -253,7 +254,12 @@ services:
       expect(await verb("exec", service, "sh", "-c", `echo mine >${path}`)).toMatchObject({
         code: 0,
       });
+    write("motd", "second");
+    await retryUntil("the file is synced", LIMIT_MS, async () => {
+      expect(said).toContain("kept: updated motd");
+    });
     await pressCtrlC();
+    write("motd", "third");
     expect((await verb("ps", "-a", "kept")).stdout).toMatch(/PORTS\nkept +shop-kept +exited .*\n$/);
     await startDev("api");
     expect(await verb("ps", "--services")).toMatchObject({ stdout: "api\n" });
@@ -261,6 +267,7 @@ services:
     await pressCtrlC();
     await startDev("kept", "web");
     expect(await verb("exec", "kept", "cat", "/note")).toMatchObject({ stdout: "mine\n" });
+    expect(await verb("exec", "kept", "cat", "/motd")).toMatchObject({ stdout: "third" });
     expect(await answer(webPort, "/note")).toBe("mine\n");
     await retryUntil("only the new run's log is shown", LIMIT_MS, async () => {
       expect(said.match(/^kept +\| .*/gm)).toEqual([expect.stringMatching(/\| run run$/)]);

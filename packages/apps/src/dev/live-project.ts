@@ -40,7 +40,7 @@ import { restartApp } from "./verbs/control-containers.ts";
 import { isScheduled } from "./verbs/service-order.ts";
 import { stageFiles } from "./watch/prepare-shared-folders.ts";
 import {
-  forgetStagedFiles,
+  initialRules,
   recordStagedFiles,
   stagingKey,
   reuseUnchangedFiles,
@@ -293,8 +293,8 @@ export class LiveProject {
     const key = stagingKey(workload, { image, withoutRoot, dataDir });
     const kept = known ? undefined : reuseUnchangedFiles(parent, key, this.#options.hasContainers);
     // Running containers keep their old folder. The new folder makes the cluster replace them.
-    const folder = join(parent, String(this.#shared++));
-    const staged = kept ?? (await stageFiles(workload, { ...context, folder }));
+    const folder = kept?.folder ?? join(parent, String(this.#shared++));
+    const staged = kept?.staged ?? (await stageFiles(workload, { ...context, folder }));
     this.#developments.set(name, {
       image: digest,
       imageName,
@@ -303,11 +303,12 @@ export class LiveProject {
       staged,
     });
     this.#prepared.set(name, preparation);
-    if (kept) return;
-    for (const rule of workload.watch ?? []) {
-      if (rule.initialSync) this.#copy(workload, rule, initialPaths(workload, rule, dataDir));
+    if (kept?.sources === key.sources) return;
+    for (const rule of initialRules(workload)) {
+      if (kept || rule.initialSync)
+        this.#copy(workload, rule, initialPaths(workload, rule, dataDir));
     }
-    recordStagedFiles(folder, key, staged);
+    recordStagedFiles(folder, key, staged, kept !== undefined);
   }
 
   async #deploy(): Promise<void> {
@@ -368,8 +369,6 @@ export class LiveProject {
   /** Copies files into the folder that the service's containers share with this machine. */
   #copy({ name }: Workload, rule: WatchRule, paths: readonly string[]): void {
     const { staged = [] } = this.#developments.get(name) ?? {};
-    const { dataDir, namespace } = this.#options;
-    forgetStagedFiles(join(dataDir, SHARED, namespace, name));
     const { needsNewMount, errors } = syncPaths(rule, staged, paths);
     for (const error of errors.slice(0, SHOWN_FILES))
       this.#options.progress.say(`${name}: ${error}`);
