@@ -280,6 +280,8 @@ services:
     expect(moved).toMatchObject({ code: 1, stderr: expect.stringContaining(`created in ${app},`) });
     expect(await finish("up", "--test", "true", "kept")).toMatchObject({ code: 0 });
     expect(await verb("run", "--rm", "kept", "true")).toMatchObject({ code: 0 });
+    await startDev("--no-deps", "kept");
+    await pressCtrlC();
     await startDev("kept", "web");
     expect(await verb("exec", "kept", "cat", "/note")).toMatchObject({ stdout: "mine\n" });
     expect(await answer(webPort, "/note")).toBe("mine\n");

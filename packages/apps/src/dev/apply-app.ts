@@ -7,6 +7,7 @@
 import { createHash } from "node:crypto";
 import {
   isStopRequested,
+  parseWaitFor,
   resumeRequest,
   type Resumption,
   runRequestOf,
@@ -23,7 +24,7 @@ import {
   type Resource,
   SECRETS,
 } from "@sagong/api";
-import type { Pod, Service } from "@sagong/api/gen/core-v1";
+import type { Pod, PodTemplateSpec, Service } from "@sagong/api/gen/core-v1";
 import { configNames, hasEnded } from "@sagong/api/types";
 import { escapeLine } from "@sagong/base";
 import {
@@ -121,32 +122,61 @@ export async function deploy(
   await applyStage(given, foundations, options);
   const session = first.length > 0 ? { ...given, resources: await discover(given.calls) } : given;
   const targets = rest.map((manifest) => manifestTarget(manifest, session));
-  const stopped = options.hasLeftovers ? await listStoppedOthers(session, targets, options) : [];
+  const [apps, pods] = await Promise.all([listApps(session, options.project), listPods(session)]);
+  const deployed = targets.filter(({ object }) => templateOf(object)).map(({ name }) => name);
+  // The stopped services that this deployment lacks keep their files until `down`.
+  const stopped = apps.filter(
+    (app) =>
+      options.hasLeftovers &&
+      !deployed.includes(app.name) &&
+      currentPods(app, pods).some(isStopRequested),
+  );
   await endOldWriters(session, targets, stopped, options);
   const ports = targets.filter((one) => publishesPorts(one, options));
   const others = targets.filter((one) => !ports.includes(one) && !serviceOf(one, options));
   const early = await applyStage(session, others, options);
   const services = targets.flatMap((one) => {
     const service = serviceOf(one, options);
-    return service ? [markAsComposeService(one, service, early.objects)] : [];
+    if (!service) return [];
+    const app = apps.find(({ name }) => name === one.name);
+    const kept = app && canKeepPods(app, currentPods(app, pods), one, apps) ? app : undefined;
+    return [markAsComposeService(one, service, early.objects, kept)];
   });
   // A container does not need the Service for its published ports, so it starts meanwhile.
-  const late = await applyStage(session, [...services, ...ports], options);
+  const orders = new Map(
+    targets.flatMap((one) =>
+      serviceOf(one, options) ? [[one.name, orderOf(templateOf(one.object))]] : [],
+    ),
+  );
+  const late = await applyStage(session, [...services, ...ports], options, orders);
   const kept = [...targets, ...stopped.flatMap(withConfigs)];
   if (options.hasLeftovers) await pruneProjectObjects(session, options.project, kept);
   return [...early.apps, ...late.apps];
 }
 
-/** The stopped services that this deployment lacks. They keep their files until `down`. */
-async function listStoppedOthers(
-  session: Session,
-  targets: readonly ManifestTarget[],
-  { project }: DeployOptions,
-): Promise<readonly App[]> {
-  const deployed = targets.filter(({ object }) => templateOf(object)).map(({ name }) => name);
-  const [apps, pods] = await Promise.all([listApps(session, project), listPods(session)]);
-  return apps.filter(
-    (app) => !deployed.includes(app.name) && currentPods(app, pods).some(isStopRequested),
+function orderOf(pod: Pick<PodTemplateSpec, "metadata"> | undefined): string | undefined {
+  return pod?.metadata?.annotations?.[WAIT_FOR];
+}
+
+/**
+ * Whether a service's containers can stay although its dependencies differ, as with `--no-deps`. A
+ * stopped pod gets the new ones when it is resumed. Later pods wait for the old ones, so these must exist.
+ */
+function canKeepPods(
+  app: App,
+  pods: readonly Pod[],
+  wanted: ManifestTarget,
+  apps: readonly App[],
+): boolean {
+  const order = orderOf(templateOf(wanted.object));
+  const canStay = (pod: Pod): boolean =>
+    canResume(pod) && (isStopRequested(pod) || orderOf(pod) === order);
+  const awaited = parseWaitFor(orderOf(templateOf(app.object)) ?? "");
+  return (
+    app.object.kind !== "Job" &&
+    pods.length > 0 &&
+    pods.every(canStay) &&
+    awaited.every(({ name }) => apps.some((one) => one.name === name))
   );
 }
 
@@ -180,22 +210,27 @@ async function applyStage(
   session: Session,
   targets: readonly ManifestTarget[],
   options: DeployOptions,
+  orders: ReadonlyMap<string, string | undefined> = new Map(),
 ): Promise<{ readonly apps: readonly App[]; readonly objects: readonly KubeObject[] }> {
   const steps = await planProject(session, targets, {
     concurrency: 1,
     decide: (target, live) => planStep(session, target, live, options),
   });
   await warnOfLosses(session, steps);
-  const resumed = steps.flatMap((step) => step.resumed);
+  const resumed = steps.flatMap(({ resumed: pods, target }) =>
+    pods.map((pod) => ({ pod, order: orders.get(target.name) })),
+  );
   const sinceMs = session.clock.wallMs();
-  const resume = (pod: Pod, step: Resumption["step"]): Promise<void> =>
-    sendRequest(session, pod, resumeRequest(pod, { step, sinceMs }));
-  const hasDependencies = ({ metadata }: Pod): boolean => Boolean(metadata.annotations?.[WAIT_FOR]);
+  const resume = (
+    { pod, order }: (typeof resumed)[number],
+    step: Resumption["step"],
+  ): Promise<void> =>
+    sendRequest(session, pod, resumeRequest(pod, { step, sinceMs }), { [WAIT_FOR]: order ?? null });
   // No pod may go by the last run of a dependency. So stopped pods are marked before new pods exist,
   // and begin to wait only after the ended jobs are replaced.
-  for (const pod of resumed) await resume(pod, hasDependencies(pod) ? "hold" : "start");
+  for (const one of resumed) await resume(one, one.order ? "hold" : "start");
   const written = await applyPlan(session, steps.flatMap(withEndedPods), DEV_WRITER);
-  for (const pod of resumed.filter(hasDependencies)) await resume(pod, "wait");
+  for (const one of resumed) if (one.order) await resume(one, "wait");
   const apps: App[] = [];
   for (const step of steps) {
     const { target, ended } = step;
@@ -244,12 +279,13 @@ function publishesPorts(
  * Marks a compose service's workload with the service name, and marks its pods with a digest of
  * their settings. The digest includes the versions of their Secrets and ConfigMaps. Thus changed
  * variables and files replace a container, as in Compose, and an old pod is not mistaken for a new
- * one.
+ * one. The workload `kept` keeps its template if only its dependencies differ.
  */
 function markAsComposeService(
   target: ManifestTarget,
   service: string,
   applied: readonly KubeObject[],
+  kept: App | undefined,
 ): ManifestTarget {
   const { object } = target;
   const template = templateOf(object) ?? {};
@@ -261,11 +297,20 @@ function markAsComposeService(
         : kind === "ConfigMap" && configMaps.includes(name),
     )
     .map(({ metadata }) => `${metadata.uid} ${metadata.resourceVersion}`);
-  const text = JSON.stringify([template, versions.toSorted()]);
-  const revision = createHash("sha256").update(text).digest("hex").slice(0, REVISION_LENGTH);
+  const settings = templateOf(withTemplateAnnotations(object, { [WAIT_FOR]: undefined }));
+  const text = JSON.stringify([settings, versions.toSorted()]);
+  const revisionOf = (order = ""): string =>
+    createHash("sha256")
+      .update(text + order)
+      .digest("hex")
+      .slice(0, REVISION_LENGTH);
+  const old = (kept && templateOf(kept.object)?.metadata?.annotations) ?? {};
+  const order =
+    revisionOf(old[WAIT_FOR]) === old[SERVICE_REVISION] ? old[WAIT_FOR] : orderOf(template);
+  const marks = { [WAIT_FOR]: order, [SERVICE_REVISION]: revisionOf(order) };
   const annotations = { ...object.metadata.annotations, [SERVICE]: service };
   const named = { ...object, metadata: { ...object.metadata, annotations } };
-  return { ...target, object: withTemplateAnnotations(named, { [SERVICE_REVISION]: revision }) };
+  return { ...target, object: withTemplateAnnotations(named, marks) };
 }
 
 async function planStep(

@@ -90,8 +90,13 @@ export async function* followPods(
     yield [...found.values()] as readonly Pod[]; // The resource determines the type.
 }
 
-export async function sendRequest({ calls }: Session, pod: Pod, request: string): Promise<void> {
-  const patch = { metadata: { annotations: { [RUN_REQUEST]: request } } };
+export async function sendRequest(
+  { calls }: Session,
+  pod: Pod,
+  request: string,
+  others: Readonly<Record<string, string | null>> = {},
+): Promise<void> {
+  const patch = { metadata: { annotations: { ...others, [RUN_REQUEST]: request } } };
   await ifFound(calls.patch(PODS, keyOf(pod), { type: "merge", patch }));
 }
 
