@@ -209,7 +209,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     const chosenNodes = chooseNodes(rest.nodes ?? formerNodes, simulatedNodes);
     if (formerNodes !== undefined && formerNodes > (chosenNodes.nodes ?? 0))
       progress.say(
-        `The cluster had ${formerNodes} nodes. The pods and volumes of each omitted node are unavailable until you start with --nodes ${formerNodes}.`,
+        `This start omits a node. Its pods and volumes are unavailable until you start with --nodes ${formerNodes}.`,
       );
     const network = choose(); // A backup brings its own network.
     const { kind, isChosen } = network;
