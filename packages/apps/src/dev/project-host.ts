@@ -199,8 +199,9 @@ export class ProjectHost {
     };
     const progress = this.#progress;
     const project = await this.#load();
+    // Services that still run from an earlier command are not among the early builds.
     const early =
-      this.#options.early ??
+      (this.#options.early?.covers(project.workloads) ? this.#options.early : undefined) ??
       new ServiceBuilds(project.workloads, { io, clock, say: progress.say, dataDir });
     const hasContainers = this.#options.record.runs !== undefined;
     const live = new LiveProject(project, {

@@ -65,6 +65,14 @@ export class ServiceBuilds {
     return this;
   }
 
+  /** Whether the builds of all these services are planned. */
+  covers(workloads: readonly Workload[]): boolean {
+    return workloads.every(
+      ({ build, sourceName }) =>
+        !build || this.#planned.some(({ services }) => services.includes(sourceName)),
+    );
+  }
+
   /** Resolves with the current image of a service with `build`. Throws `BuildError`. */
   async imageOf(workload: Workload): Promise<NamedImage> {
     const { mediaType, digest, size } = (await this.resultOf(workload)).target;
