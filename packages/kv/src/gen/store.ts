@@ -946,6 +946,24 @@ export const SpaceResponse: MessageType<SpaceResponse> = tableMessage("sagong.st
   hasSpace: [1, "bool"],
 }));
 
+export interface LeadRequest {
+  readonly memberId: bigint;
+  readonly priority: number;
+}
+
+export const LeadRequest: MessageType<LeadRequest> = tableMessage("sagong.store.LeadRequest", () => ({
+  memberId: [1, "uint64Big"],
+  priority: [2, "uint32"],
+}));
+
+export interface LeadResponse {
+  readonly isHigher: boolean;
+}
+
+export const LeadResponse: MessageType<LeadResponse> = tableMessage("sagong.store.LeadResponse", () => ({
+  isHigher: [1, "bool"],
+}));
+
 export interface ImageRequest {
   readonly index: number;
 }

@@ -6,6 +6,7 @@
  */
 import { setMaxListeners } from "node:events";
 import { ETCD_API_VERSION } from "@sagong/base";
+import { askToLead, createPriorityService } from "../cluster/leader-priority.ts";
 import { PeerChannels } from "../cluster/peer-channels.ts";
 import { StoreError } from "../errors/store-error.ts";
 import { openFairness } from "../fairness/open-fairness.ts";
@@ -89,6 +90,11 @@ export function openParts(context: MemberContext): MemberParts {
 
   const follower = openFollower(context, { ...common, maintenance });
 
+  const isHealthy = (): boolean =>
+    context.isServing() && !isDamaged() && !upkeep.isFullAlone() && raft.diskStalledMs() === 0;
+  const priorities = { ...context, ...state, ...consensus, memberId, channels, isHealthy, signal };
+  const asked = askToLead(priorities);
+
   observeApply(context, { ...common, integrity, follower });
   registerMetrics(context, { consensus, quota: upkeep.quota });
   return {
@@ -99,6 +105,7 @@ export function openParts(context: MemberContext): MemberParts {
       users,
       integrity,
       follower,
+      priorityService: createPriorityService(priorities),
       isLearner,
       isDamaged,
       signal,
@@ -125,7 +132,7 @@ export function openParts(context: MemberContext): MemberParts {
       await integrity.close();
       consensus.close(stopped);
       membership.close();
-      await followed;
+      await Promise.all([followed, asked]);
       await channels.close();
       await membership.published();
     },

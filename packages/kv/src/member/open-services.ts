@@ -57,6 +57,7 @@ interface ServiceParts {
   readonly upkeep: Upkeep;
   readonly integrity: Integrity;
   readonly follower: Follower;
+  readonly priorityService: ServiceImplementation;
   readonly isLearner: () => boolean;
   readonly isDamaged: () => boolean;
   /** Aborted when the member closes. */
@@ -131,6 +132,7 @@ export function openServices(context: MemberContext, parts: ServiceParts): Servi
       createClusterService(maintenance),
       integrity.service,
       parts.upkeep.service,
+      parts.priorityService,
     ].map((service) => intercept(service, edge)),
   };
 }

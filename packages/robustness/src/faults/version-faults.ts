@@ -50,6 +50,7 @@ export const VERSION_FAULTS: readonly Fault[] = [
             snapshotCatchUpEntries: oneOf(random, [5, 50, 500]),
             maxTxnOps: oneOf(random, [32, 128]),
             watchProgressNotifyIntervalMs: oneOf(random, [200, 5_000]),
+            leaderPriority: oneOf(random, [0, 1, 2]),
           };
         }),
       },

@@ -13,6 +13,7 @@ import type { MemberClock } from "./member-clock.ts";
 export interface MemberFlags {
   readonly heartbeatIntervalMs?: number;
   readonly electionTimeoutMs?: number;
+  readonly leaderPriority?: number;
   readonly snapshotCount?: number;
   readonly snapshotCatchUpEntries?: number;
   /** A negative value means no limit. */

@@ -1,5 +1,5 @@
 /** Flags that define the other members of the cluster, and the URLs at which they reach this member. */
-import { ConfigError, type FlagGroup } from "../flag-group.ts";
+import { checkRanges, ConfigError, type FlagGroup } from "../flag-group.ts";
 import { NATURAL, oneOf, OPTIONAL_TEXT, SWITCH, TEXT, URLS } from "../flag-kinds.ts";
 import { STORE_DEFAULTS } from "../store-defaults.ts";
 import { parseStoreUrls, type StoreUrl } from "../store-url.ts";
@@ -7,6 +7,7 @@ import type { DiscoveryConfig, DiscoveryFlags } from "./discovery.ts";
 import type { MemberConfig, MemberFlags } from "./member.ts";
 
 const CLUSTER_STATES = ["new", "existing"] as const;
+const LEADER_PRIORITY_MAX = 1_000;
 
 export interface ClusteringFlags {
   readonly "initial-advertise-peer-urls": readonly StoreUrl[];
@@ -17,6 +18,7 @@ export interface ClusteringFlags {
   readonly "strict-reconfig-check": boolean;
   readonly "max-learners": number;
   readonly "pre-vote": boolean;
+  readonly "leader-priority": number;
   readonly "discovery-srv": string | undefined;
   readonly "discovery-srv-name": string | undefined;
   readonly "force-new-cluster": boolean;
@@ -50,6 +52,8 @@ export interface ClusteringConfig {
   readonly maxLearners?: number | undefined;
   /** Whether members check that they could win an election before they start one. Default: true. */
   readonly preVote?: boolean | undefined;
+  /** A leader hands over to a member with a higher priority. Default: 0. */
+  readonly leaderPriority?: number | undefined;
   /** The other members are lost for good, and this member continues alone. */
   readonly forceNewCluster?: boolean | undefined;
 }
@@ -102,6 +106,11 @@ export const CLUSTERING: FlagGroup<
       default: "true",
       help: "Check that an election can be won before starting it. A returning member then disturbs nobody.",
     },
+    "leader-priority": {
+      kind: NATURAL,
+      default: "0",
+      help: `From 0 to ${LEADER_PRIORITY_MAX}. A leader hands over to a healthy member with a higher priority.`,
+    },
     "discovery-srv": {
       kind: OPTIONAL_TEXT,
       default: "",
@@ -152,13 +161,16 @@ export const CLUSTERING: FlagGroup<
       strictReconfigCheck: flags["strict-reconfig-check"],
       maxLearners: flags["max-learners"],
       preVote: flags["pre-vote"],
+      leaderPriority: flags["leader-priority"],
       initialClusterState: flags["initial-cluster-state"],
       initialClusterToken: flags["discovery-token"] ?? flags["initial-cluster-token"],
       forceNewCluster: flags["force-new-cluster"],
     };
   },
   check(config) {
-    const { name, initialCluster, discoverySrv, discovery } = config;
+    const { name, initialCluster, discoverySrv, discovery, leaderPriority = 0 } = config;
+    const wrong = checkRanges([["leader-priority", leaderPriority, 0, LEADER_PRIORITY_MAX]]);
+    if (wrong !== undefined) return wrong;
     if ((discoverySrv ?? discovery) && initialCluster.length === 0) return undefined;
     const clusterText = initialCluster
       .flatMap((member) => member.peerUrls.map((url) => `${member.name}=${url}`))
