@@ -13,7 +13,7 @@ export { EtcdError, type EtcdErrorCode, isEtcdError } from "./etcd-error.ts";
 export { createReloadingReader } from "../tls/reload-files.ts";
 export { FULL_ALONE_TEXT } from "../errors/space-shortage.ts";
 export { findShortage } from "./find-shortage.ts";
-export { namespacedClient } from "./namespaced-client.ts";
+export { KeyPrefixer, namespacedClient } from "./namespaced-client.ts";
 export type { Credentials } from "./user-channel.ts";
 export { leave, Queue, setValue, type JoinResult } from "./queue.ts";
 // Messages of the client

@@ -63,7 +63,7 @@ export function namespacedClient(client: EtcdClient, prefix: Uint8Array): EtcdCl
 }
 
 /** Adds the prefix to requests and removes it from responses. */
-class KeyPrefixer {
+export class KeyPrefixer {
   readonly #prefix: Uint8Array;
 
   constructor(prefix: Uint8Array) {
@@ -129,7 +129,7 @@ class KeyPrefixer {
 
   async *#batches(watch: StoreWatch): AsyncGenerator<WatchBatch> {
     for await (const batch of watch) {
-      yield { ...batch, events: batch.events.map((event) => this.#stripEvent(event)) };
+      yield { ...batch, events: batch.events.map((event) => this.stripEvent(event)) };
     }
   }
 
@@ -142,7 +142,7 @@ class KeyPrefixer {
     return { ...pair, key: this.stripPrefix(pair.key) };
   }
 
-  #stripEvent(event: Event): Event {
+  stripEvent(event: Event): Event {
     const { kv, prevKv } = event;
     return { ...event, kv: kv && this.#stripPair(kv), prevKv: prevKv && this.#stripPair(prevKv) };
   }

@@ -22,6 +22,11 @@ export interface CheckContext {
    * compaction request.
    */
   readonly compactsItself?: boolean;
+  /**
+   * Whether programs outside the history write, too. A revision may then have no event among the
+   * history's keys, or events that no recorded request explains.
+   */
+  readonly isShared?: boolean;
   /** If omitted, neither lease lifetimes nor locks are checked. */
   readonly leaseBounds?: LeaseBounds;
   /**

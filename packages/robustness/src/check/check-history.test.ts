@@ -5,6 +5,7 @@ import { checkHistory } from "./check-history.ts";
 import { GUARANTEES } from "./guarantees.ts";
 import { leaseBounds } from "./lease-bounds.ts";
 import { type ReferenceHistory, referenceHistory } from "./reference-history.ts";
+import { get, history as written, pair, put, putAnswer, rangeAnswer } from "./written-history.ts";
 
 const right = (seed: number): ReferenceHistory =>
   referenceHistory({
@@ -104,5 +105,46 @@ describe("GUARANTEES", () => {
       expect(name).toMatch(/^[a-z]+(-[a-z]+)*$/);
       expect(sentence).toMatch(/^[A-Z].*\.$/);
     }
+  });
+});
+
+describe("checkHistory() on a shared store", () => {
+  const shared = { isShared: true, toleratesGaps: true };
+  const first = pair("a", "1", [2, 2, 1]);
+  const second = pair("b", "2", [9, 9, 1]);
+  /** Another program has made the revisions 3 to 8. The read of `a` comes last. */
+  const withRead = (found: readonly KvPair[], between: readonly WatchEvent[] = []): History => {
+    const events: WatchEvent[] = [
+      { kind: "put", kv: first },
+      ...between,
+      { kind: "put", kv: second },
+    ];
+    const watch = {
+      ...{ client: "observer", member: "m1", key: "\0", rangeEnd: "\0", startRevision: 1 },
+      ...{ prevKv: false, progressNotify: false, fragment: false, filters: [] },
+      createdMs: 0,
+      reachedEnd: true,
+      responses: [
+        { at: 0, atMs: 0, headerRevision: 1, created: true, events: [] },
+        { at: 7, atMs: 7, headerRevision: 9, events },
+      ],
+    };
+    const calls = written(
+      [1, 2, put("a", "1"), putAnswer(2)],
+      [3, 4, put("b", "2"), putAnswer(9)],
+      [5, 6, get("a"), rangeAnswer(9, ...found)],
+    );
+    return { ...calls, watches: [watch] };
+  };
+
+  it("accepts the revisions of another program, and its deletion of our key", () => {
+    expect(checkHistory(withRead([first]), shared)).toEqual([]);
+    const deletion: WatchEvent = { kind: "delete", key: "a", modRevision: 5 };
+    expect(checkHistory(withRead([], [deletion]), shared)).toEqual([]);
+    expect(names(checkHistory(withRead([first])))).toContain("linearizable");
+  });
+
+  it("still detects a key that vanishes without an event", () => {
+    expect(names(checkHistory(withRead([]), shared))).toEqual(new Set(["linearizable"]));
   });
 });

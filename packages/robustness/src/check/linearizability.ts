@@ -18,7 +18,8 @@
  *   executed at all;
  * - anything that depends on a gap (see store-sequence.ts);
  * - compactions with an unknown outcome: each refusal may treat them as done or not done.
- * Assumptions: nobody else writes to the store, and values are unique (H2).
+ * Assumptions: values are unique (H2), and nobody else writes. In a shared store, a revision that no
+ * request explains counts as the write of another program.
  *
  * Why this is sufficient. A history is linearizable if there is an order of its operations that the
  * model allows and that respects real time. The model's state is a revision and a compacted
@@ -163,7 +164,7 @@ class OrderChecker {
     this.#explainUnreportedRevisions();
     for (const { notBefore, notAfter } of this.#time.contradictions()) {
       const text =
-        `Time goes back: the first of these knew what the second, later, did not:` +
+        `Time goes back: the second operation began after the first, but missed its result:` +
         `\n    ${notAfter.witness()}\n    ${notBefore.witness()}`;
       const { atMs } = notBefore;
       this.#violations.push({
@@ -276,7 +277,7 @@ class OrderChecker {
     const deadlines = this.#time.deadlines();
     const revisions: { revision: number; deadline: number | undefined }[] = [];
     for (let revision = FIRST_REVISION + 1; revision <= store.lastRevision; revision++) {
-      if (writers.has(revision) || !store.eventsOf(revision)) continue;
+      if (writers.has(revision) || !store.eventsOf(revision)?.length) continue;
       const deadline = deadlines[this.#positionOf(revision) ?? 0]?.moment;
       revisions.push({ revision, deadline });
     }
@@ -285,6 +286,7 @@ class OrderChecker {
     for (const [revision, operation] of explanation.writers) {
       this.#time.addLowerBound(this.#positionOf(revision) ?? 0, boundsOf(operation).called);
     }
+    if (this.#context.isShared) return;
     for (const { revision, fitting } of explanation.unexplained) {
       const events = describeEvents(store.eventsOf(revision));
       const others = fitting.map((one) => `\n    ${describeOperation(one)}`).join("");

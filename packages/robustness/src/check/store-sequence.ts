@@ -7,7 +7,8 @@
  * 2. the write that was acknowledged with this revision, evaluated on the state before it;
  * 3. a watch over all keys that delivered it (by H2 the values show who wrote them);
  * 4. a value of this revision that anyone read, if its writer does not know the outcome.
- * A revision without a source is a gap.
+ * A revision without a source is a gap. In a shared store, a revision that a watch over all keys has
+ * passed without an event belongs to another program, and has no events here.
  *
  * Verified here:
  * - no two acknowledged writes have the same revision;
@@ -33,7 +34,16 @@ import { areSameEvents, describeEvents } from "./model/compare-answers.ts";
 import { evaluate } from "./model/evaluate.ts";
 import { FIRST_REVISION, type StoreEvent, VersionedStore } from "./model/versioned-store.ts";
 import { putKeysOf, putValuesOf } from "./request-effects.ts";
-import { batchesOf, describeWatch, coversAllEvents } from "./watch/watch-batches.ts";
+import {
+  batchesOf,
+  coversAllEvents,
+  describeWatch,
+  firstRevisionOf,
+} from "./watch/watch-batches.ts";
+
+/** Limits the revisions of other programs, so that an absurd revision cannot exhaust the memory. */
+const FOREIGN_REVISIONS_MAX = 20_000_000;
+const NO_EVENTS: readonly StoreEvent[] = [];
 
 export interface StoreSequence {
   readonly store: VersionedStore;
@@ -51,6 +61,7 @@ export function sequenceOf(history: History, context: CheckContext = {}): StoreS
     writers,
     watched: watchedEvents(history.watches, keys),
     read: unknownWriters(history),
+    passed: context.isShared ? passedRevisions(history.watches, keys) : [],
   };
   const store = new VersionedStore(keys);
   const last = lastRevisionOf(history, context, violations);
@@ -90,25 +101,43 @@ function formatRevisionRanges(revisions: readonly number[]): string {
   return `revisions ${ranges.map(([from, to]) => (from === to ? from : `${from} to ${to}`)).join(", ")}`;
 }
 
+type RevisionRange = readonly [first: number, last: number];
+
 interface EventSources {
   readonly observed: ReadonlyMap<number, readonly StoreEvent[]>;
   readonly writers: ReadonlyMap<number, Operation>;
   readonly watched: ReadonlyMap<number, readonly StoreEvent[]>;
   readonly read: ReadonlyMap<number, Operation>;
+  readonly passed: readonly RevisionRange[];
 }
 
 function eventsAt(
   revision: number,
   store: VersionedStore,
-  { observed, writers, watched, read }: EventSources,
+  { observed, writers, watched, read, passed }: EventSources,
 ): readonly StoreEvent[] | undefined {
   const seen = observed.get(revision);
   if (seen) return seen;
-  return (
+  const events =
     eventsOf(writers.get(revision), store) ??
     watched.get(revision) ??
-    eventsOf(read.get(revision), store)
-  );
+    eventsOf(read.get(revision), store);
+  if (events || writers.has(revision)) return events;
+  const isPassed = passed.some(([first, last]) => first <= revision && revision < last);
+  return isPassed ? NO_EVENTS : undefined;
+}
+
+/** For each watch over all keys, the revisions from its start to its last event. */
+function passedRevisions(
+  watches: readonly WatchRecord[],
+  keys: ReadonlySet<string>,
+): readonly RevisionRange[] {
+  return watches.flatMap((watch): RevisionRange[] => {
+    const first = firstRevisionOf(watch);
+    const last = watch.responses.findLast(({ events }) => events.length > 0)?.events.at(-1);
+    if (first === undefined || !last || !coversAllEvents(watch, keys)) return [];
+    return [[first, eventRevision(last)]];
+  });
 }
 
 /**
@@ -197,7 +226,7 @@ function unknownWriters({ operations, watches }: History): ReadonlyMap<number, O
 
 function lastRevisionOf(
   history: History,
-  { events = new Map() }: CheckContext,
+  { events = new Map(), isShared }: CheckContext,
   violations: Violation[],
 ): number {
   const { operations, watches, leases } = history;
@@ -207,7 +236,8 @@ function lastRevisionOf(
   // Each write makes at most one revision, and so does each expired lease.
   let last = FIRST_REVISION;
   for (const revision of events.keys()) last = Math.max(last, revision);
-  const most = Math.max(FIRST_REVISION + writes.length + leases.length, last);
+  const foreign = isShared ? FOREIGN_REVISIONS_MAX : 0;
+  const most = Math.max(FIRST_REVISION + writes.length + leases.length + foreign, last);
   const reach = (revision: number, who: () => { text: string; atMs: number | undefined }): void => {
     if (revision > most) {
       const { text, atMs } = who();

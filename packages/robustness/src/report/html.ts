@@ -13,7 +13,7 @@ import { timelineOf } from "./timeline.ts";
 
 export function renderHtml(run: RecordedRun): string {
   const script = bundle();
-  const style = readAsset("timeline.css");
+  const style = readFileSync(new URL("./page/timeline.css", import.meta.url), "utf8");
   const policy = `default-src 'none'; script-src '${hashOf(script)}'; style-src '${hashOf(style)}'; base-uri 'none'; form-action 'none'`;
   return [
     "<!doctype html>",
@@ -52,29 +52,28 @@ function hashOf(text: string): string {
   return `sha256-${createHash("sha256").update(text).digest("base64")}`;
 }
 
-/** The page's modules. Each module is listed after the modules that it imports. */
+/**
+ * The page's modules. Each module is listed after the modules that it imports. The bundler copies
+ * only files whose URL is written out.
+ */
 const MODULES = [
-  "run",
-  "elements",
-  "geometry",
-  "paint",
-  "event-list",
-  "drawing",
-  "hover",
-  "moving",
-  "page",
-] as const;
+  new URL("./page/run.js", import.meta.url),
+  new URL("./page/elements.js", import.meta.url),
+  new URL("./page/geometry.js", import.meta.url),
+  new URL("./page/paint.js", import.meta.url),
+  new URL("./page/event-list.js", import.meta.url),
+  new URL("./page/drawing.js", import.meta.url),
+  new URL("./page/hover.js", import.meta.url),
+  new URL("./page/moving.js", import.meta.url),
+  new URL("./page/page.js", import.meta.url),
+];
 
 /** Combines the modules into one script with its own scope, because a single file has no modules to import. */
 function bundle(): string {
-  const bodies = MODULES.map((name) =>
-    readAsset(`${name}.js`)
+  const bodies = MODULES.map((url) =>
+    readFileSync(url, "utf8")
       .replaceAll(/^import [^;]* from "\.\/[a-z-]+\.js";\n/gm, "")
       .replaceAll(/^export (?=const|let|function)/gm, ""),
   );
   return `"use strict";\n{\n${bodies.join("\n")}}\n`;
-}
-
-function readAsset(name: string): string {
-  return readFileSync(new URL(`page/${name}`, import.meta.url), "utf8");
 }

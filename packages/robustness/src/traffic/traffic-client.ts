@@ -66,7 +66,8 @@ export class TrafficClient {
 
   timeoutMs(): number {
     if (this.run.isPatient) return PATIENT_TIMEOUT_MS;
-    return randomChance(this.random, HASTY_SHARE) ? HASTY_TIMEOUT_MS : PATIENT_TIMEOUT_MS;
+    const isHasty = randomChance(this.random, HASTY_SHARE);
+    return Math.min(isHasty ? HASTY_TIMEOUT_MS : PATIENT_TIMEOUT_MS, this.run.waitMsMax);
   }
 
   /** Waits for a random time with this mean, or until the run is stopping. */
@@ -74,7 +75,7 @@ export class TrafficClient {
     const { run } = this;
     const untilMs = run.nowMs + randomPauseMs(this.random, meanMs);
     while (run.nowMs < untilMs && !run.isStopping) {
-      await run.sleep(Math.min(PAUSE_STEP_MS, untilMs - run.nowMs));
+      await run.sleep(Math.min(PAUSE_STEP_MS, run.waitMsMax, untilMs - run.nowMs));
     }
   }
 

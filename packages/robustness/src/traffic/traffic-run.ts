@@ -53,6 +53,10 @@ export class TrafficRun {
   slowReadersUntilMs = 0;
   /** Whether clients never give up before the member does. */
   isPatient = false;
+  /** Limits the timeouts of calls and the pauses of clients, so that a run ends quickly. */
+  waitMsMax: number = Infinity;
+  /** Whether other programs use the store, too. Their leases and compactions are then expected. */
+  isShared = false;
   /** Whether authentication is enabled, or not confirmed to be disabled yet. */
   hasUsers = false;
   /** Whether clients must end after their current activity. Watches continue, and are read without delay. */

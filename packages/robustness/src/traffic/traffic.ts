@@ -43,6 +43,10 @@ export interface TrafficOptions {
   readonly conditions?: Conditions | undefined;
   /** Turns off the short timeouts, so that every failed request is the store's fault. */
   readonly isPatient?: boolean;
+  /** Limits the timeouts of calls and the pauses of clients. Default: no limit. */
+  readonly waitMsMax?: number;
+  /** Whether other programs use the store, too. */
+  readonly isShared?: boolean;
 }
 
 /**
@@ -97,6 +101,8 @@ export class Traffic implements TrafficSurges {
     this.recorder = new HistoryRecorder({ nowMs: () => clock.monotonicMs() });
     this.#run = new TrafficRun(surroundings, this.recorder, rhythm);
     this.#run.isPatient = isPatient;
+    this.#run.waitMsMax = options.waitMsMax ?? Infinity;
+    this.#run.isShared = options.isShared ?? false;
     this.#conditions = conditions;
     const onError = (error: unknown): void => {
       this.#failure ??= { error };
@@ -130,7 +136,8 @@ export class Traffic implements TrafficSurges {
     const onHash = (hash: MemberHash): number => this.hashes.push(hash);
     const compacts = profile.compactionMs !== undefined;
     const hasDataSet = this.#conditions !== undefined;
-    this.#writers.run("auditor", () => compareMemberHashes(run, { onHash, compacts, hasDataSet }));
+    const audit = (): Promise<void> => compareMemberHashes(run, { onHash, compacts, hasDataSet });
+    if (!run.isShared) this.#writers.run("auditor", audit);
     repeatNumbered(profile.watchClients, (i) => {
       const name = `watcher${i}`;
       const isSlow = i <= profile.slowWatchClients;
@@ -225,10 +232,11 @@ export class Traffic implements TrafficSurges {
     if (!(await run.waitUntil(() => this.#writers.size === 0, leftMs()))) {
       missing.push(`${this.#writers.size} clients still wait for the end of a call`);
     }
-    if (!(await awaitNoLeases(run, leftMs()))) missing.push("leases live that nobody renews");
+    if (!run.isShared && !(await awaitNoLeases(run, leftMs()))) {
+      missing.push("leases live that nobody renews");
+    }
     missing.push(...(await this.#writeAndAwaitWatches(leftMs)));
-    run.isOver = true;
-    for (const stream of run.openStreams) stream.end();
+    this.abort();
     await run.waitUntil(() => this.#watchers.size === 0, withinMs);
     if (this.#failure) throw this.#failure.error;
     return missing.map((what) => ({
@@ -236,6 +244,14 @@ export class Traffic implements TrafficSurges {
       text: `${withinMs / 1000} s after the last fault ${what}`,
       atMs: run.nowMs,
     }));
+  }
+
+  /** Tells all clients to end, and does not wait for them. */
+  abort(): void {
+    const run = this.#run;
+    run.isStopping = true;
+    run.isOver = true;
+    for (const stream of run.openStreams) stream.end();
   }
 
   /**

@@ -2,7 +2,7 @@
  * Watches all keys from the first revision to the last, with previous values, and switches members
  * if necessary. Other clients are checked against this watcher's events, which form the full
  * history. Compactions wait for this watcher (compaction-client.ts), so it can always resume where
- * it stopped.
+ * it stopped. Only the compaction of another program can make it skip revisions.
  */
 import { encodeUtf8 } from "@sagong/base";
 import type { WatchResponse } from "@sagong/kv/client";
@@ -31,6 +31,10 @@ export async function watchAllEvents(run: TrafficRun): Promise<void> {
       next = Math.max(next, last + 1);
       run.observedRevision = Math.max(run.observedRevision, last);
       if (!canceled) return;
+      if (run.isShared) {
+        next = Math.max(next, compactRevision + 1);
+        return;
+      }
       const text = `the observer's watch from ${next} was cancelled by ${client.member}: compacted at ${compactRevision}, which nobody asked for`;
       run.violations.push({ guarantee: "watch-resumable", text, atMs: run.nowMs });
     };

@@ -45,7 +45,7 @@ export async function runWatchClient(options: WatchClientOptions): Promise<void>
       const stream = new WatchStream({
         client,
         requests,
-        progressMs: randomBetween(random, PROGRESS_MS),
+        progressMs: Math.min(randomBetween(random, PROGRESS_MS), run.waitMsMax),
         ...(isSlow && { readDelayMs: () => randomBetween(random, SLOW_MS) }),
       });
       const over = run.surroundings.clock.schedule(Math.max(0, wantedUntilMs - run.nowMs), () => {

@@ -128,7 +128,7 @@ export class WatchStream {
   #readDelayMs(): number {
     const { run } = this.#options.client;
     if (run.isStopping) return 0;
-    const delayMs = this.#options.readDelayMs?.() ?? 0;
+    const delayMs = Math.min(this.#options.readDelayMs?.() ?? 0, run.waitMsMax);
     return run.nowMs < run.slowReadersUntilMs ? Math.max(delayMs, SLOW_READER_MS) : delayMs;
   }
 

@@ -51,7 +51,7 @@ export function checkWatches(
   let lastWritten = 0;
   for (const revision of writers.keys()) lastWritten = Math.max(lastWritten, revision);
   return watches.flatMap((record) => {
-    const reading = analyzeWatch(record, { store, lastWritten, compactions, context });
+    const reading = analyzeWatch(record, { store, writers, lastWritten, compactions, context });
     return CHECKS.flatMap((check) => check(reading));
   });
 }

@@ -15,6 +15,7 @@
  */
 import type { Violation } from "../../history/history.ts";
 import { eventRevision } from "../../history/recording.ts";
+import { describeOperation } from "../describe-operation.ts";
 import { describeEvents } from "../model/compare-answers.ts";
 import { type ExpectedEvents, watchViolation, type WatchAnalysis } from "./watch-reading.ts";
 
@@ -33,7 +34,9 @@ export function checkWatchReliable(reading: WatchAnalysis): readonly Violation[]
   return expected
     .filter(({ revision }) => revision > from && revision <= to && !revisions.has(revision))
     .map((missing) =>
-      watchViolation("watch-reliable", reading, { text: describeMissingRevision(missing) }),
+      watchViolation("watch-reliable", reading, {
+        text: describeMissingRevision(missing, reading),
+      }),
     );
 }
 
@@ -44,7 +47,7 @@ export function checkWatchResumable(reading: WatchAnalysis): readonly Violation[
     .filter(({ revision }) => revision < first.revision)
     .map((missing) =>
       watchViolation("watch-resumable", reading, {
-        text: describeMissingRevision(missing),
+        text: describeMissingRevision(missing, reading),
         batch: first.batch,
       }),
     );
@@ -66,7 +69,9 @@ export function checkWatchBookmarkable(reading: WatchAnalysis): readonly Violati
       for (let next = reading.expected[place]; next; next = reading.expected[++place]) {
         if (next.revision > headerRevision) break;
         if (delivered.has(next.revision)) continue;
-        fault(`progress ${headerRevision} is ahead of events: ${describeMissingRevision(next)}`);
+        fault(
+          `progress ${headerRevision} is ahead of events: ${describeMissingRevision(next, reading)}`,
+        );
       }
     }
     const revisions = batch.events.map(eventRevision);
@@ -104,6 +109,11 @@ export function checkWatchStart(reading: WatchAnalysis): readonly Violation[] {
   return violations;
 }
 
-function describeMissingRevision({ revision, events }: ExpectedEvents): string {
-  return `revision ${revision} is missing: ${describeEvents(events)}`;
+function describeMissingRevision(
+  { revision, events }: ExpectedEvents,
+  { writers }: WatchAnalysis,
+): string {
+  const text = `revision ${revision} is missing: ${describeEvents(events)}`;
+  const writer = writers.get(revision);
+  return writer ? `${text}\n    ${describeOperation(writer)}` : text;
 }

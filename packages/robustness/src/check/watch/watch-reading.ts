@@ -25,6 +25,8 @@ export interface WatchAnalysis {
    */
   readonly expected: readonly ExpectedEvents[];
   readonly store: VersionedStore;
+  /** The acknowledged write of each revision. */
+  readonly writers: ReadonlyMap<number, Operation>;
   /**
    * The revision of the last acknowledged write. Nobody waited for later events, which come from
    * expired leases.
@@ -48,7 +50,10 @@ export interface ExpectedEvents {
 
 export function analyzeWatch(
   record: WatchRecord,
-  surroundings: Pick<WatchAnalysis, "store" | "lastWritten" | "compactions" | "context">,
+  surroundings: Pick<
+    WatchAnalysis,
+    "store" | "writers" | "lastWritten" | "compactions" | "context"
+  >,
 ): WatchAnalysis {
   const batches = batchesOf(record);
   const first = firstRevisionOf(record);
