@@ -1,5 +1,5 @@
 /**
- * Tests every table cell of docs/reference/operate/access.md on a cluster. Fails if the page omits
+ * Tests every table cell of docs/operate/access.md on a cluster. Fails if the page omits
  * a route, a listening port or a file in the data folder.
  */
 import { spawnSync } from "node:child_process";
@@ -34,7 +34,7 @@ import {
   type Verdict,
 } from "./support/access-attempts.ts";
 
-const PAGE = readFileSync(`${repositoryRoot()}/docs/reference/operate/access.md`, "utf8");
+const PAGE = readFileSync(`${repositoryRoot()}/docs/operate/access.md`, "utf8");
 const OFFSET = 3_000;
 const OTHER_UID = 54_321;
 const clock = realClock();
@@ -99,7 +99,7 @@ function byName(methods: readonly AnyMethod[]): ReadonlyMap<string, AnyMethod> {
 const namespaceOf = ({ cells }: TableRow): string =>
   cells["about"]?.includes("`red`") ? "red" : "blue";
 
-describe.skipIf(findTool("kubectl") === undefined)("docs/reference/operate/access.md", () => {
+describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () => {
   beforeAll(async () => {
     await cluster.start();
     const pki = await openPki(`${cluster.dataDir}/pki`, { clock });

@@ -34,11 +34,7 @@ import {
   startPods,
 } from "./team-cluster.ts";
 
-const GUIDE = readFileSync(new URL("../../../docs/operate/access.md", import.meta.url), "utf8");
-const PAGE = readFileSync(
-  new URL("../../../docs/reference/operate/access.md", import.meta.url),
-  "utf8",
-);
+const PAGE = readFileSync(new URL("../../../docs/operate/access.md", import.meta.url), "utf8");
 const MARKER = "crimson";
 const SHOWN = new RegExp(`${MARKER}|${btoa(MARKER).slice(0, 8)}`);
 
@@ -172,7 +168,7 @@ describe("a team with the edit role in its namespace", () => {
   });
 
   it("can use only its own host names under the policy in docs/operate/access.md", async () => {
-    const [, stdin = ""] = /```yaml\n(.*?)```/s.exec(GUIDE) ?? [];
+    const [, stdin = ""] = /```yaml\n(.*?)```/s.exec(PAGE) ?? [];
     expect(await cluster.run(applyCommand, "-f -", { stdin })).toMatchObject({ code: 0 });
     const errorOf = async (apiVersion: string, kind: string, spec: object): Promise<string> => {
       const object = { apiVersion, kind, metadata: { name: "trial" }, spec };
@@ -348,7 +344,7 @@ describe("a team cannot see the other team's data", () => {
   });
 });
 
-describe("docs/reference/operate/access.md", () => {
+describe("docs/operate/access.md", () => {
   const USERS = {
     anonymous: "system:anonymous",
     "local user": "system:anonymous",

@@ -69,10 +69,10 @@ afterAll(async () => {
 });
 
 it.skipIf(process.platform !== "linux")(
-  "docs/reference/operate/monitoring.md lists exactly the etcd metrics that a member lacks",
+  "docs/operate/monitoring.md lists exactly the etcd metrics that a member lacks",
   () => {
     const names = read("./etcd-metric-names.txt").trim().split("\n");
-    const [, section = ""] = read("../../../docs/reference/operate/monitoring.md").split(
+    const [, section = ""] = read("../../../docs/operate/monitoring.md").split(
       "## Metrics of etcd that the store lacks",
     );
     const cells = [...section.matchAll(/^\| (`.*?) \|/gm)].map(([, cell]) => cell).join(" ");

@@ -21,7 +21,7 @@ backup backup-dump backup-pause backup-restore | pod | you | [backups of volumes
 stays-on-full-disk | pod | you | [avoid eviction](extensions.md#stay-on-a-full-disk)
 simulate | pod | you | the pod's behaviour on a [simulated node](../develop/testing.md)
 restart-on-change | workload | you | [restart on new configuration](extensions.md#restart-after-a-change-of-configuration)
-firewall-allow | Node | you | [admit addresses](operate/machines.md#close-the-ports) to a closed machine
+firewall-allow | Node | you | [admit addresses](../operate/machines.md#close-the-ports) to a closed machine
 recreate | Service, Job | you | [change immutable fields](extensions.md#recreate-a-service-or-a-job)
 all-ports | Service | you | [forward all ports](extensions.md#one-address-for-all-ports)
 idle-timeout | autoscaler | you | time without traffic before scaling to zero; default: 5m
@@ -49,16 +49,16 @@ rehearsal-of | label of a Namespace | backup | the namespace whose restore is re
 details | Event | Sagong | the facts of the event's message, as JSON
 local-node-ports | Namespace kube-system | Sagong | the cluster runs without root, and its node ports answer at localhost
 restored-at | Namespace kube-system | Sagong | the time of the cluster's last restore
-ssh-destination | Node | deploy | [the server for ssh](operate/servers.md#access)
+ssh-destination | Node | deploy | [the server for ssh](../operate/servers.md#access)
 kept-images | Namespace | deploy | images that nodes must keep
 expire-images | Namespace | deploy | nodes remove the other sent images
 configuration | workload, pod | Sagong | digest of the ConfigMaps and Secrets in use
 on-demand | Service | Sagong | the autoscaler that scales its pods to zero
 nodes-without-room | claim | Sagong | nodes where the driver had no room
-lost-claims | Node | node | [claims whose files a restore has left](operate/backups.md#files-without-a-claim)
+lost-claims | Node | node | [claims whose files a restore has left](../operate/backups.md#files-without-a-claim)
 volume-id | VolumeAttachment | Sagong | the driver's id of the volume
 simulated | label and taint of a Node | Sagong | marks a simulated node
-tunnel wireguard-key | Node | node | [tunnels between machines](operate/encryption.md)
+tunnel wireguard-key | Node | node | [tunnels between machines](../operate/encryption.md)
 simulated-settings | Node | Sagong | the last settings of a simulated node
 machine certificates | Node | Sagong | the machine's id; the serial numbers of its certificates
 restart restarting restarted restart-failed service-restart | Node | Sagong | request and progress of a machine's restart

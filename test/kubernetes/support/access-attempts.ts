@@ -1,4 +1,4 @@
-/** Tries requests with the credentials of the columns of docs/reference/operate/access.md. */
+/** Tries requests with the credentials of the columns of docs/operate/access.md. */
 import { once } from "node:events";
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { type IncomingMessage, request as plainRequest } from "node:http";

@@ -1,4 +1,4 @@
-/** The paths that kube-apiserver does not have. Each needs a row in docs/reference/operate/access.md. Pure. */
+/** The paths that kube-apiserver does not have. Each needs a row in docs/operate/access.md. Pure. */
 export const OWN_PATHS = {
   at: "/sagong/at",
   changes: "/sagong/changes",

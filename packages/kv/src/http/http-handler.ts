@@ -80,7 +80,7 @@ interface HttpReply {
 }
 
 /**
- * All served routes. Each route includes its subpaths, and needs a row in docs/reference/operate/access.md.
+ * All served routes. Each route includes its subpaths, and needs a row in docs/operate/access.md.
  */
 export const HTTP_ROUTES: readonly string[] = [
   "/v3",

@@ -50,7 +50,7 @@ it("serves only callers with the token, which other users cannot read", async ()
   const handled: unknown[] = [];
   const host = await serve(async (request) => handled.push(request));
   const page = readFileSync(
-    new URL("../../../../../docs/reference/operate/access.md", import.meta.url),
+    new URL("../../../../../docs/operate/access.md", import.meta.url),
     "utf8",
   );
   const rows = markdownTable(page, "A running project");

@@ -66,7 +66,7 @@ export interface AgentServerDependencies {
 
 /**
  * All routes except streams and those of add-ons. Each route includes the paths below it, and needs a row in
- * docs/reference/operate/access.md.
+ * docs/operate/access.md.
  */
 export const AGENT_ROUTES: readonly string[] = [
   "/configz",
