@@ -6,7 +6,7 @@
 import { tmpdir } from "node:os";
 import * as addOns from "@sagong/addons";
 import type { KubeObject } from "@sagong/api";
-import { backgroundClock, realClock } from "@sagong/base/real";
+import { realClock } from "@sagong/base/real";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { createEtcdClient } from "@sagong/kv/client";
 import { connectStore, type StoreClient } from "@sagong/kv/public-client";
@@ -34,13 +34,12 @@ import type { ClusterSnapshot } from "./reset/cluster-snapshot.ts";
 import { Snapshots } from "./reset/snapshots.ts";
 import type { ProgressReporter } from "./run/progress.ts";
 import { type InProcessRun, runSingle } from "./run/run-in-process.ts";
-import { createParentAliveCheck, isRunnerChild, ParentWatch } from "./testing/parent-watch.ts";
-import { type StopReminder, stopReminder } from "./testing/stop-reminder.ts";
 import {
   runnerTimes,
   type WarningSchedule,
   warnBeforeTimeout,
 } from "./testing/warn-before-timeout.ts";
+import { watchRunner } from "./testing/watch-runner.ts";
 
 /** A running cluster, with the operations that programs and tests need. */
 export interface Cluster {
@@ -149,11 +148,9 @@ class OpenCluster implements Cluster {
   readonly etcdEndpoints: readonly string[];
   readonly #location: ClusterLocation;
   readonly #running: InProcessRun;
-  /** Only for test clusters: stops the cluster when the test runner exits. */
-  #parent: ParentWatch | undefined;
+  #endRunnerWatch: (() => void) | undefined;
   readonly #start: Omit<WarningSchedule, "look" | "say">;
   readonly #snapshots: Snapshots;
-  #reminder: StopReminder | undefined;
   /** Both clients are created on first use, because many tests need at most one of them. */
   #store: StoreClient | undefined;
   #client: ClusterClient | undefined;
@@ -182,13 +179,9 @@ class OpenCluster implements Cluster {
   }
 
   watchRunner(env: Environment): void {
-    this.#reminder = stopReminder("startCluster()", { env, say: warn });
-    if (this.#location.layout.isKept || !isRunnerChild(env, process.send !== undefined)) return;
-    this.#parent = new ParentWatch({
-      clock: backgroundClock(),
-      isThere: createParentAliveCheck(),
-      onGone: () => void this.stop(),
-    });
+    // Only a test cluster stops when its test runner exits.
+    const onGone = this.#location.layout.isKept ? undefined : (): void => void this.stop();
+    this.#endRunnerWatch = watchRunner("startCluster()", env, onGone);
   }
 
   get store(): StoreClient {
@@ -306,8 +299,7 @@ class OpenCluster implements Cluster {
   }
 
   async #stop(): Promise<void> {
-    this.#parent?.close();
-    this.#reminder?.close();
+    this.#endRunnerWatch?.();
     const opened = await this.#console?.catch(() => undefined); // The caller that opened it gets the error.
     await opened?.close();
     await this.#snapshots.settled();

@@ -13,6 +13,7 @@ export { logStalls } from "./log-stalls.ts";
 export { installCommand } from "./install-command.ts";
 export { findExecutable, isExecutable, toolFolders, envWithToolPath } from "./find-executable.ts";
 export { exitWithNpm } from "./platform/exit-with-npm.ts";
+export { freePorts } from "./free-ports.ts";
 export { diskSpace } from "./disk-space.ts";
 export { IS_LINUX, IS_MACOS, IS_WINDOWS, PLATFORM } from "./platform/platform.ts";
 export { makeFolders, syncFile, syncFolder } from "./platform/folders.ts";

@@ -64,6 +64,15 @@ function isCalledEtcd({ program }: Io): boolean {
   return parse(program.at(-1) ?? "").name === "etcd";
 }
 
+/** `startStores()` sets `SAGONG_PEER_ROUTES` to `PEER_PORT=RELAY_PORT,…`, to lead calls through its relay. */
+function readPeerRoutes({ env }: Io): (url: string) => string {
+  const routes = new URLSearchParams(env["SAGONG_PEER_ROUTES"]?.replaceAll(",", "&"));
+  return (url) => {
+    const port = routes.get(URL.parse(url)?.port ?? "");
+    return port ? `http://127.0.0.1:${port}` : url;
+  };
+}
+
 const SYSTEMD_WAITS =
   "Node.js cannot send the notification that systemd waits for, so systemd will stop this process: " +
   "use Type=exec instead of Type=notify in its unit";
@@ -92,6 +101,7 @@ async function run(config: StoreConfig, warnings: readonly string[], io: Io): Pr
       randomSeed: randomSeed(),
       signal,
       replacesEtcd: isCalledEtcd(io),
+      routePeer: readPeerRoutes(io),
       acceptWebsocket: async (request, options) => {
         const { acceptWebsocket } = await import("@sagong/client/streaming");
         return await acceptWebsocket(request, options);

@@ -61,6 +61,8 @@ export interface StoreDependencies {
   readonly names?: NameService;
   /** Whether the member runs in etcd's place, so that etcd may be started on its directory by mistake. */
   readonly replacesEtcd?: boolean;
+  /** Returns the URL at which a peer's URL is reached, such as that of a test's relay. */
+  readonly routePeer?: ((url: string) => string) | undefined;
 }
 
 export interface RunningStore {
@@ -129,6 +131,7 @@ class Store implements RunningStore {
   readonly #memoryBytes: number;
   readonly #signal: AbortSignal | undefined;
   readonly #acceptWebsocket: AcceptSocket | undefined;
+  readonly #routePeer: StoreDependencies["routePeer"];
   readonly #fatalListeners = new Set<(error: unknown) => void>();
   readonly #listeners = new MemberListeners();
   #member: RunningMember | undefined;
@@ -152,6 +155,7 @@ class Store implements RunningStore {
     this.#config = config;
     this.#clock = clock;
     this.#logger = logger;
+    this.#routePeer = dependencies.routePeer;
     this.#acceptWebsocket = dependencies.acceptWebsocket;
     this.#randomSeed = randomSeed;
     this.#disk = disk;
@@ -208,7 +212,13 @@ class Store implements RunningStore {
     const tls = this.#openTls();
     const { authToken } = config;
     const jwtKeys = authToken?.kind === "jwt" ? await readJwtKeys(authToken) : undefined;
-    const peers = { config, tls: tls.peer, clock, logger: this.#logger };
+    const peers = {
+      config,
+      tls: tls.peer,
+      clock,
+      logger: this.#logger,
+      routePeer: this.#routePeer,
+    };
     await this.#openSource();
     const identity = await findIdentity(disk, { ...peers, signal: this.#signal });
     const logger = this.#logger.with({ member: idText(identity.memberId) });

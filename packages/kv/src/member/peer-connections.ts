@@ -23,21 +23,23 @@ interface PeerTransportOptions {
   readonly tls: OpenTls | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly routePeer?: ((url: string) => string) | undefined;
 }
 
 /** Returns undefined if the member has no address. */
 export function connectPeer(
-  { peerUrls: [endpoint] }: MemberIdentity,
-  { config, tls }: Pick<PeerTransportOptions, "config" | "tls">,
+  { peerUrls: [url] }: MemberIdentity,
+  { config, tls, routePeer }: Pick<PeerTransportOptions, "config" | "tls" | "routePeer">,
 ): Channel | undefined {
-  if (endpoint === undefined) return undefined;
+  if (url === undefined) return undefined;
+  const endpoint = routePeer?.(url) ?? url;
   const { transport } = config;
   return createChannel({ endpoint, transport, ...(tls ? { tls: tls.channel } : {}) });
 }
 
 export function createRaftTransport(
   { clusterId, memberId, members }: ClusterIdentity,
-  { config, tls, clock, logger }: PeerTransportOptions,
+  { config, tls, clock, logger, routePeer }: PeerTransportOptions,
   check?: PeerCheck,
 ): RpcTransport {
   // checkStoreConfig guarantees that every member has a URL.
@@ -54,7 +56,7 @@ export function createRaftTransport(
       check,
       ...(tls ? { tls: tls.channel } : {}),
     },
-    { clock, logger },
+    { clock, logger, routePeer },
   );
 }
 

@@ -1,6 +1,6 @@
 /**
- * A folder that is deleted when this process exits or calls `remove()`. Pod processes whose root is
- * in the folder are killed too. A separate process does the cleanup, because a test process may be
+ * A folder that is deleted when this process exits or calls `remove()`. Pods and store members whose root
+ * is in the folder are killed too. A separate process does the cleanup, because a test process may be
  * killed with a signal that it cannot handle. That guard waits on a pipe that only this process
  * holds open, and the kernel closes the pipe when this process exits.
  */
@@ -11,7 +11,6 @@ import { existsSync, mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { resolve } from "node:path";
 import { IS_WINDOWS, REMOVE_TREE_NODE, REMOVE_TREE_SHELL } from "@sagong/base/real";
-import { removeMountedFolder } from "@sagong/node/runtime";
 
 export interface SelfCleaningFolder {
   readonly path: string;
@@ -23,8 +22,8 @@ export interface SelfCleaningFolder {
  * The guard's script. Finds pods' host processes and their children by the root folder in their
  * environment. A process may have cleared its environment, so the process groups and descendants of
  * the found ones count too. Finds containers that run from images by their control groups. On
- * systems without /proc (macOS), finds each container's parent shell by its command line, and kills
- * the shell's process group. The script kills twice, because a process may have been just starting.
+ * systems without /proc (macOS), finds members and each container's parent shell by their command
+ * lines, and kills their process groups. The script kills twice, because a process may have been just starting.
  */
 const GUARD = `${REMOVE_TREE_SHELL}
 trap '' HUP INT TERM
@@ -49,7 +48,7 @@ processes() {
       find "$group" -name cgroup.procs -exec cat {} + 2>/dev/null
     done
   else
-    ps -axww -o pgid= -o command= | grep -F " sagong-container " | grep -F "/\${1##*/}/" |
+    ps -axww -o pgid= -o command= | grep -F -e " sagong-container " -e " --initial-cluster=" | grep -F "/\${1##*/}/" |
       grep -vF "grep -F" | sed 's|^ *\\([0-9]*\\) .*|-\\1|'
   fi
 }
@@ -107,7 +106,10 @@ export async function openSelfCleaningFolder(env: {
       guard.ref();
       guard.stdin.end();
       await gone;
-      await removeMountedFolder(path); // The guard may have been killed.
+      if (!existsSync(path)) return;
+      // The guard was killed. Imported late: a store's tests load nothing of Kubernetes.
+      const { removeMountedFolder } = await import("@sagong/node/runtime");
+      await removeMountedFolder(path);
     },
   };
 }

@@ -102,6 +102,8 @@ export interface RpcTransportDependencies {
   readonly logger: Logger;
   /** Opens a channel to a peer's URL, on a new connection. The transport closes it. Default: a socket. */
   readonly connect?: (url: string) => Channel;
+  /** Returns the URL at which a peer's URL is reached. Default: the same. */
+  readonly routePeer?: ((url: string) => string) | undefined;
 }
 
 export class RpcTransport implements Transport {
@@ -177,7 +179,7 @@ export class RpcTransport implements Transport {
         self: { nodeId: id, url: ownUrl },
         peer: nodeId,
         check,
-        connect: () => connect(url),
+        connect: () => connect(this.#dependencies.routePeer?.(url) ?? url),
       },
       {
         ...this.#dependencies,

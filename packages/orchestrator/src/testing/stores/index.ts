@@ -1,0 +1,13 @@
+/** Store members as local processes, with faults. This entry loads nothing of Kubernetes. */
+export { findAgreedLeader } from "./agreed-leader.ts";
+export { type Flags, type LaunchOptions, MemberProcess } from "./member-process.ts";
+export { type LinkQuality, PeerRelay, type Route } from "./peer-relay.ts";
+export { planMembers } from "./plan-members.ts";
+export { type LocalStores, openStores, startStores } from "./start-stores.ts";
+export {
+  type StoreFaults,
+  type StoreMember,
+  type Stores,
+  StoresError,
+  type StoresSettings,
+} from "./stores.ts";
