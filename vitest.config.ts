@@ -92,10 +92,10 @@ export default defineConfig({
           // `npm test`: needs neither root nor other programs.
           name: "unit",
           include: [...besideSource(".test"), "test/*.test.ts"],
-          // test/package/docs.test.ts runs these two examples, as part of the pages on operators.
+          // test/package/docs.test.ts runs this example, as part of the page on operators.
           exclude: [
             ...besideSource(".long.test"),
-            "examples/{site,secret-copy}/**",
+            "examples/site/**",
             MAIN_JOB_TEST,
             ...MOCKING_TESTS,
           ],

@@ -1,4 +1,3 @@
-// secret-copy.test.ts
 import { simulate } from "sagong/testing";
 import { expect, it } from "vitest";
 import { copies } from "./secret-copy.ts";
