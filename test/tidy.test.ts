@@ -57,7 +57,10 @@ function codeOf(text: string): string {
 /** Files that may use the platform's time, random numbers or process, with the reason. */
 const PLATFORM_FILES: readonly { readonly path: RegExp; readonly why: string }[] = [
   { path: /^packages\/base\/src\/real\//, why: "the real clock, seed and log stream live there" },
-  { path: /^packages\/cli\/src\/(?:main|program)\.ts$/, why: "the program's entry points" },
+  {
+    path: /^packages\/cli\/src\/(?:main|program|connect-process)\.ts$/,
+    why: "the program's entry points",
+  },
   {
     path: /^packages\/robustness\/src\/simulation\/worker-main\.ts$/,
     why: "the entry point of a worker, which ends together with its parent, even during a run",
@@ -276,6 +279,7 @@ describe("tidy", () => {
     const users = sources.filter((path) => COMMAND_CODE.test(path) && direct.test(read(path)));
     // The user's editor needs the terminal. The scripts for envtest are programs of their own.
     expect(users).toEqual([
+      "packages/cli/src/connect-process.ts",
       "packages/cli/src/envtest/script-texts.ts",
       "packages/cli/src/main.ts",
       "packages/cli/src/objects/edit/run-editor.ts",

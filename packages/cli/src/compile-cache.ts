@@ -1,5 +1,4 @@
 import { statSync } from "node:fs";
-import { enableCompileCache } from "node:module";
 import { join } from "node:path";
 
 /**
@@ -12,7 +11,7 @@ import { join } from "node:path";
 export function useCompileCache(
   codeDir: string,
   uid: number | undefined = process.geteuid?.(),
-  enable: (folder: string) => unknown = enableCompileCache,
+  enable: (folder: string) => unknown = process.getBuiltinModule("node:module").enableCompileCache,
 ): void {
   if (uid === undefined || statSync(codeDir).uid === uid) enable(join(codeDir, "compile-cache"));
 }

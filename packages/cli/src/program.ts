@@ -1,9 +1,11 @@
 /** The entry point of the program `sagong`. It prepares Node.js before it loads main.ts. */
-import { dirname, parse } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join, parse } from "node:path";
 import { heapFlags } from "@sagong/base";
+import { cacheFolder, loadCachedScript } from "./cached-script.ts";
 import { moveCommandToFront } from "./commands/command-first.ts";
 import { useCompileCache } from "./compile-cache.ts";
+import type * as KvMain from "./kv-main.ts";
+import { findShortCommand } from "./short-command.ts";
 
 // Static pods and operators start a program named `etcd`. Node.js keeps a link's name in `argv`.
 if (parse(process.argv[1] ?? "").name === "etcd") process.argv.splice(2, 0, "store");
@@ -13,6 +15,17 @@ if (atStart.length > 0) {
   const { setFlagsFromString } = await import("node:v8");
   for (const flag of atStart) setFlagsFromString(flag);
 }
-// The flags come first, because V8 refuses code that was compiled with other flags.
-useCompileCache(dirname(fileURLToPath(import.meta.url)));
-await import("./main.ts");
+const codeDir = import.meta.dirname;
+const short = import.meta.filename.endsWith(".ts") ? undefined : findShortCommand(words);
+if (short === undefined) {
+  // The flags come first, because V8 refuses code that was compiled with other flags.
+  useCompileCache(codeDir);
+  await import("./main.ts");
+} else {
+  const folder = cacheFolder(codeDir, process.env["HOME"], process.geteuid?.());
+  const cacheFile = folder && join(folder, `kv-${short}`);
+  const script = loadCachedScript<typeof KvMain>(join(codeDir, "kv.cjs"), cacheFile);
+  await script.exports.main(short, words.slice(1));
+  // A failed command has not called all functions of a successful one.
+  if (process.exitCode === 0) script.saveCache();
+}

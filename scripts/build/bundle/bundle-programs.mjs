@@ -5,7 +5,7 @@
  */
 import { createHash } from "node:crypto";
 import { basename, join, resolve, sep } from "node:path";
-import { rolldown } from "rolldown";
+import { build, rolldown } from "rolldown";
 import { commitOf, withCommitStamp } from "../stamp-commit.mjs";
 import { allowBundling, OLD_NODE_WARNING } from "./host-entries.mjs";
 import { packageOf } from "./libraries.mjs";
@@ -19,11 +19,9 @@ const LIBRARY_ENTRIES = {
   testing: "packages/orchestrator/src/testing/index.ts",
   operator: "packages/operator/src/index.ts",
 };
-const ENTRIES = {
-  ...LIBRARY_ENTRIES,
-  program: "packages/cli/src/program.ts",
-  main: "packages/cli/src/main.ts",
-};
+const ENTRIES = { ...LIBRARY_ENTRIES, main: "packages/cli/src/main.ts" };
+
+const BUILTIN_IMPORT = /^import (\{[\w, ]+\}) from ("node:\w+");$/gm;
 
 /** Matches the URL of a worker thread's program, such as `./job-worker.ts`. */
 const WORKER_URL = /new URL\("([\w./-]+-worker\.ts)", import\.meta\.url\)/;
@@ -93,7 +91,65 @@ export async function bundlePrograms({ root, folder, external, isQuick = false }
     ...(isQuick ? { minify: false } : { codeSplitting: await planFiles(bundle, options) }),
   });
   await bundle.close();
+  await bundleStart(common, folder);
   return output.flatMap((part) => (part.type === "chunk" ? part.moduleIds : []));
+}
+
+/**
+ * Writes the two files that are all that `sagong kv get` loads. They share no chunks, because each
+ * further module costs a millisecond.
+ * @param {import("rolldown").InputOptions} options
+ * @param {string} folder
+ */
+async function bundleStart(options, folder) {
+  /** @type {import("rolldown").OutputOptions} */
+  const output = { charset: "ascii", comments: { legal: true, annotation: false, jsdoc: false } };
+  await build([
+    {
+      ...options,
+      input: "packages/cli/src/program.ts",
+      external: ["./main.ts"],
+      makeAbsoluteExternalsRelative: false,
+      // An `import` of Node's modules evaluates their lazy exports, such as all streams of `fs`.
+      plugins: [
+        {
+          name: "builtins",
+          renderChunk: (code) =>
+            code.replaceAll(BUILTIN_IMPORT, "const $1 = process.getBuiltinModule($2);"),
+        },
+      ],
+      output: { ...output, file: `${folder}/program.js`, paths: { "./main.ts": "./main.js" } },
+    },
+    {
+      ...options,
+      input: "packages/cli/src/kv-main.ts",
+      // The script cannot import. Without this plugin, unused imports on demand keep their modules.
+      plugins: [
+        {
+          name: "no-imports",
+          resolveDynamicImport: (id) => ({ id, external: true }),
+          renderChunk(code) {
+            const [lacking] =
+              /\bimport\(|\bperformance\.(?!now|timeOrigin)|\brequire\("(?!node:|url")/.exec(
+                code,
+              ) ?? [];
+            if (lacking) this.error(`kv.cjs cannot use ${lacking}`);
+            // Commander would spend a millisecond on this class, and our flags are ASCII.
+            return code.replace(String.raw`/\p{ID_Continue}\.\.\.`, String.raw`/\w\.\.\.`);
+          },
+        },
+      ],
+      output: {
+        ...output,
+        file: `${folder}/kv.cjs`,
+        format: "cjs",
+        strict: true,
+        // The global loads ten modules.
+        intro:
+          "const performance = { now: () => process.uptime() * 1000, timeOrigin: Date.now() - process.uptime() * 1000 };",
+      },
+    },
+  ]);
 }
 
 /**

@@ -8,12 +8,13 @@ const INPUT_BYTES_MAX = 64 * 1024 ** 2;
 const NEWLINE = 0x0a;
 
 export class StandardInput {
-  readonly #chunks: AsyncIterator<Uint8Array>;
+  readonly #stdin: AsyncIterable<Uint8Array>;
+  #chunks: AsyncIterator<Uint8Array> | undefined;
   readonly #signal: AbortSignal;
   #rest: Uint8Array = new Uint8Array(0);
 
   constructor(stdin: AsyncIterable<Uint8Array>, signal: AbortSignal) {
-    this.#chunks = stdin[Symbol.asyncIterator]();
+    this.#stdin = stdin;
     this.#signal = signal;
   }
 
@@ -68,6 +69,7 @@ export class StandardInput {
 
   /** The next chunk; undefined at the end. Throws `KvError` when aborted. */
   async #next(): Promise<Uint8Array | undefined> {
+    this.#chunks ??= this.#stdin[Symbol.asyncIterator]();
     try {
       const result = await untilAborted(this.#chunks.next(), this.#signal);
       return result.done ? undefined : result.value;

@@ -7,11 +7,9 @@ import { createRequire } from "node:module";
 import { hasCode } from "@sagong/base";
 import type * as GrpcJs from "@grpc/grpc-js";
 
-const require = createRequire(import.meta.url);
-
 export function grpcJs(): typeof GrpcJs {
   try {
-    return require("@grpc/grpc-js") as typeof GrpcJs; // The types of the same package.
+    return createRequire(import.meta.url)("@grpc/grpc-js") as typeof GrpcJs; // The types of the same package.
   } catch (error) {
     if (!hasCode(error, "MODULE_NOT_FOUND")) throw error;
     throw new Error(

@@ -7,7 +7,10 @@ import type { Io } from "./io.ts";
 import { StatusLine } from "./status-line.ts";
 import { COLOURED, PLAIN, type Style, wantsColour } from "./style.ts";
 
-type Streams = Pick<NodeJS.Process, "stdin" | "stdout" | "stderr" | "env">;
+interface Streams extends Pick<NodeJS.Process, "stdout" | "stderr" | "env"> {
+  /** Few commands read their input, and opening it takes time. */
+  readonly openStdin: () => NodeJS.ReadStream;
+}
 type ProcessOutput = Omit<Io, "program" | "terminal" | "parent" | "signal">;
 
 /** Width of a terminal that reports none. */
@@ -15,7 +18,7 @@ const DEFAULT_COLUMNS = 80;
 
 /** A supervised process writes a log, so it gets no styles. */
 export function processOutput(streams: Streams, isSupervised: boolean): ProcessOutput {
-  const { stdout, stderr, env } = streams;
+  const { openStdin, stdout, stderr, env } = streams;
   const styleFor = ({ isTTY }: NodeJS.WriteStream): Style | undefined =>
     !isSupervised && wantsColour(isTTY, env) ? COLOURED : undefined;
   const [style, errStyle] = [styleFor(stdout), styleFor(stderr)];
@@ -39,7 +42,9 @@ export function processOutput(streams: Streams, isSupervised: boolean): ProcessO
     errStyle,
     statusLine,
     env,
-    stdin: statusLine ? holdingInput(streams.stdin, statusLine) : streams.stdin,
+    stdin: statusLine
+      ? holdingInput(openStdin(), statusLine)
+      : { [Symbol.asyncIterator]: () => openStdin()[Symbol.asyncIterator]() },
     isTerminal: stdout.isTTY,
     isErrTerminal: stderr.isTTY,
     columns: stdout.columns,

@@ -12,18 +12,15 @@ export type Style = Readonly<Record<StyleName, (text: string) => string>>;
 
 /** Marks consist of characters of Unicode's private use area, which escaping leaves alone. */
 const PRIVATE_START = 0xe000;
-const KEY = String.fromCharCode(
-  ...crypto.getRandomValues(new Uint16Array(6)).map((value) => PRIVATE_START + (value % 0x1000)),
-);
-const MARKS = new RegExp(`${KEY}(.)`, "g");
-const END = markOf(0);
+/** Created with the first mark, because loading `crypto` delays a short command. */
+let key: string | undefined;
 const RESET = "\u001b[0m";
 
 /** Changes no text. */
 export const PLAIN: Style = createStyle(() => (text) => text);
 
 export const COLOURED: Style = createStyle(
-  (start) => (text) => (text === "" ? "" : `${start}${text}${END}`),
+  (parameter) => (text) => (text === "" ? "" : `${markOf(parameter)}${text}${markOf(0)}`),
 );
 
 /** The style for `io.out`. */
@@ -48,7 +45,7 @@ export function wantsColour(
 }
 
 export function withoutStyles(text: string): string {
-  return text.includes(KEY) ? text.replace(MARKS, "") : text;
+  return hasMarks(text) ? text.replace(markPattern(), "") : text;
 }
 
 /** Length in code points, without marks. */
@@ -65,10 +62,10 @@ export function padVisible(text: string, width: number): string {
 
 /** Turns marks into escape sequences. Styles nest, and none lasts beyond the end of `text`. */
 export function renderStyles(text: string): string {
-  if (!text.includes(KEY)) return text;
+  if (!hasMarks(text)) return text;
   const open: string[] = [];
-  const rendered = text.replace(MARKS, (mark, code: string) => {
-    if (mark === END) {
+  const rendered = text.replace(markPattern(), (mark, code: string) => {
+    if (mark === markOf(0)) {
       open.pop();
       return RESET + open.join("");
     }
@@ -80,11 +77,22 @@ export function renderStyles(text: string): string {
 }
 
 function markOf(parameter: number): string {
-  return KEY + String.fromCharCode(PRIVATE_START + parameter);
+  key ??= String.fromCharCode(
+    ...crypto.getRandomValues(new Uint16Array(6)).map((value) => PRIVATE_START + (value % 0x1000)),
+  );
+  return key + String.fromCharCode(PRIVATE_START + parameter);
 }
 
-function createStyle(wrap: (start: string) => (text: string) => string): Style {
-  const style = (name: StyleName): ((text: string) => string) => wrap(markOf(PARAMETERS[name]));
+function hasMarks(text: string): boolean {
+  return key !== undefined && text.includes(key);
+}
+
+function markPattern(): RegExp {
+  return new RegExp(`${key}(.)`, "g");
+}
+
+function createStyle(wrap: (parameter: number) => (text: string) => string): Style {
+  const style = (name: StyleName): ((text: string) => string) => wrap(PARAMETERS[name]);
   return {
     good: style("good"),
     bad: style("bad"),

@@ -60,7 +60,7 @@ const NO_OPTIONS: CallOptions = {};
  */
 export function createHttp2Channel(
   options: ChannelOptions,
-  { clock = backgroundClock(), random = seededRandom(randomSeed()) }: ChannelDependencies = {},
+  { clock = backgroundClock(), random }: ChannelDependencies = {},
 ): Channel {
   return new Http2Channel(options, { clock, random });
 }
@@ -85,7 +85,8 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
   #secureContext: SecureContext | undefined;
   readonly #clock: Clock;
   readonly #timeouts: ChannelTimeouts;
-  readonly #random: Random;
+  /** Seeded at the first failure, because loading `crypto` delays a short command. */
+  #random: Random | undefined;
   readonly #waiting = new Set<ClientCall>();
   /** Connections that accept no new calls. */
   readonly #draining = new Set<ClientSocket>();
@@ -100,7 +101,7 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
 
   constructor(
     options: ChannelOptions,
-    { clock, random }: { readonly clock: Clock; readonly random: Random },
+    { clock, random }: { readonly clock: Clock; readonly random: Random | undefined },
   ) {
     this.#endpoint = parseEndpoint(options.endpoint);
     this.#tls = options.tls;
@@ -215,6 +216,7 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
     }
     this.#failures++;
     this.#lastFailure = reason;
+    this.#random ??= seededRandom(randomSeed());
     this.#nextAttemptMs = this.#attemptMs + reconnectDelayMs(this.#failures, this.#random);
     this.#failWaiting();
   }

@@ -1,0 +1,29 @@
+/**
+ * The program for the commands of `sagong kv` that scripts call in loops. The bundler makes one
+ * script of it, which starts in half the time of main.ts.
+ */
+import { connectProcess } from "./connect-process.ts";
+import { waitingTitle } from "./display/waiting-title.ts";
+import { addDelCommand } from "./kv/commands/del.ts";
+import { addEndpointCommands } from "./kv/commands/endpoint.ts";
+import { addGetCommand } from "./kv/commands/get.ts";
+import { addPutCommand } from "./kv/commands/put.ts";
+import { addTxnCommand } from "./kv/commands/txn.ts";
+import { type AddCommands, runKv } from "./kv/run-kv.ts";
+import type { ShortCommand } from "./short-command.ts";
+
+const COMMANDS: Readonly<Record<ShortCommand, AddCommands>> = {
+  get: addGetCommand,
+  put: addPutCommand,
+  del: addDelCommand,
+  txn: addTxnCommand,
+  endpoint: addEndpointCommands,
+};
+
+/** `args` are the words after `kv`. */
+export async function main(name: ShortCommand, args: readonly string[]): Promise<void> {
+  const { runCommand, closeInput } = connectProcess();
+  const activity = waitingTitle("kv", args, false);
+  await runCommand((words, io) => runKv(words, io, COMMANDS[name]), args, activity);
+  closeInput();
+}

@@ -1,0 +1,16 @@
+/** Recognises the command lines that kv-main.ts can run. Pure. */
+
+const NAMES = ["get", "put", "del", "txn", "endpoint"] as const;
+export type ShortCommand = (typeof NAMES)[number];
+
+/** The usual flags before a command, all of which take a value. */
+const FLAG =
+  /^(?:-w|--(?:endpoints|write-out|cacert|cert|key|user|password|(?:command|dial)-timeout))$/;
+
+/** Undefined in case of doubt, because main.ts can run every command line. */
+export function findShortCommand([first, ...args]: readonly string[]): ShortCommand | undefined {
+  if (first !== "kv" || args.includes("--help") || args.includes("-h")) return undefined;
+  let at = 0;
+  while (FLAG.test(args[at]?.split("=", 1)[0] ?? "")) at += args[at]?.includes("=") ? 1 : 2;
+  return NAMES.find((name) => name === args[at]);
+}
