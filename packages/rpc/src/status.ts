@@ -27,11 +27,18 @@ export class RpcError extends Error {
   override readonly name: string = "RpcError";
   readonly code: StatusCode;
   readonly trailers: Metadata;
+  /** False if the call has certainly changed nothing and never will, so that it can be repeated. */
+  readonly mayHaveHappened: boolean;
 
-  constructor(code: StatusCode, message: string, options?: ErrorOptions & { trailers?: Metadata }) {
+  constructor(
+    code: StatusCode,
+    message: string,
+    options?: ErrorOptions & { trailers?: Metadata; mayHaveHappened?: boolean },
+  ) {
     super(message, options);
     this.code = code;
     this.trailers = options?.trailers ?? {};
+    this.mayHaveHappened = options?.mayHaveHappened ?? true;
   }
 }
 

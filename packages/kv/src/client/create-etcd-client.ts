@@ -17,7 +17,6 @@ import {
   DeleteRangeRequest,
   HashKVRequest,
   KvService,
-  FilterType,
   LeaseGrantRequest,
   LeaseKeepAliveRequest,
   type LeaseKeepAliveResponse,
@@ -34,23 +33,17 @@ import {
   StatusRequest,
   TxnRequest,
   type ResponseHeader,
-  WatchCreateRequest,
-  WatchProgressRequest,
-  type WatchResponse,
-  WatchService,
 } from "../gen/rpc.ts";
-import { Endpoints, type RetryPolicy } from "./endpoints.ts";
-import { asEtcdError, isEtcdError } from "./etcd-error.ts";
-import { FragmentAssembler } from "./fragments.ts";
+import { Endpoints, REQUIRE_LEADER, type RetryPolicy } from "./endpoints.ts";
+import { asEtcdError, isTransient } from "./etcd-error.ts";
 import { LeaderSearch } from "./leader-search.ts";
 import {
   type ClientCallOptions,
-  CompactedError,
   type EtcdClient,
   type StoreWatch,
-  type WatchBatch,
   type WatchSpec,
 } from "./etcd-client.ts";
+import { ResumingWatch } from "./resuming-watch.ts";
 import { type Credentials, UserChannel } from "./user-channel.ts";
 
 export interface EtcdClientOptions {
@@ -69,9 +62,12 @@ export interface EtcdClientOptions {
   readonly prefersLeader?: boolean;
 }
 
-const WATCH_RETRY_MS = 100;
-/** Makes a member end the stream while it has no leader. A member that is cut off would stay silent. */
-const REQUIRE_LEADER = { hasleader: "true" };
+const RENEWAL_RETRY_MS = 100;
+const LEADER_METHODS: ReadonlySet<unknown> = new Set([
+  ...Object.values(KvService.methods),
+  LeaseService.methods.leaseGrant,
+  LeaseService.methods.leaseRevoke,
+]);
 /** Number of renewals per TTL of a lease, as in clientv3. */
 const RENEWALS_PER_TTL = 3;
 
@@ -256,55 +252,7 @@ class Client implements EtcdClient {
     this.#call(method, method.request.create(request), { repeat: "not-sent", ...options });
 
   watch(spec: WatchSpec): StoreWatch {
-    const progress: ProgressRequester = { ask: undefined, isWanted: false };
-    const batches = this.#watch(spec, progress);
-    return {
-      [Symbol.asyncIterator]: () => batches,
-      requestProgress: () => {
-        if (progress.ask) progress.ask();
-        else progress.isWanted = true;
-      },
-    };
-  }
-
-  async *#watch(spec: WatchSpec, progress: ProgressRequester): AsyncGenerator<WatchBatch> {
-    let next = spec.startRevision ?? 0;
-    const { signal, leaderWaitMs = Infinity } = spec;
-    let givesUpAtMs: number | undefined;
-    while (!signal?.aborted) {
-      const channel = this.#endpoints.current;
-      const attempt = { spec, next, progress, isMoved: false };
-      const fragments = new FragmentAssembler();
-      try {
-        for await (const response of this.#watchOnce(channel, attempt)) {
-          const { header } = response;
-          givesUpAtMs = undefined;
-          const events = fragments.take(response);
-          if (response.fragment && events.length === 0) continue;
-          // The revision in etcd's header may be ahead of the events that a slow watch has
-          // received. Only the events tell how far the watch has come.
-          const revision = events.at(-1)?.kv?.modRevision ?? header?.revision ?? 0;
-          if (response.created) {
-            // Remembers the start revision, so that a reconnect does not skip any changes.
-            if (next === 0) next = revision + 1;
-            continue;
-          }
-          next = Math.max(next, spec.repeatsLast ? revision : revision + 1);
-          yield { revision, events, header };
-        }
-      } catch (error) {
-        if (signal?.aborted) return;
-        if (attempt.isMoved) continue;
-        if (!(error instanceof RpcError) || !isRetried(error.code)) throw asEtcdError(error);
-        this.#endpoints.leave(channel);
-        if (isEtcdError(error, "noLeader")) {
-          const nowMs = this.#clock.monotonicMs();
-          givesUpAtMs ??= nowMs + leaderWaitMs;
-          if (nowMs >= givesUpAtMs) throw asEtcdError(error);
-        }
-      }
-      if (!attempt.isMoved) await sleep(this.#clock, WATCH_RETRY_MS, signal);
-    }
+    return new ResumingWatch(spec, this.#endpoints, this.#clock);
   }
 
   async leaseKeepAlive(id: bigint, signal: AbortSignal): Promise<void> {
@@ -316,9 +264,9 @@ class Client implements EtcdClient {
         await delay(this.#clock, (ttl * 1000) / RENEWALS_PER_TTL, signal);
       } catch (error) {
         if (signal.aborted) return;
-        if (!(error instanceof RpcError) || !isRetried(error.code)) throw error;
+        if (!isTransient(error)) throw error;
         this.#endpoints.leave(channel);
-        await sleep(this.#clock, WATCH_RETRY_MS, signal);
+        await sleep(this.#clock, RENEWAL_RETRY_MS, signal);
       }
     }
   }
@@ -327,12 +275,18 @@ class Client implements EtcdClient {
     return this.#endpoints.close();
   }
 
+  /** Whether a call should try other members, and not wait at one that has no leader. */
+  get #hasChoice(): boolean {
+    return this.#leaderSearch === undefined && this.#endpoints.all.length > 1;
+  }
+
   async #renew(
     channel: Channel,
     id: bigint,
     { signal, timeoutMs }: ClientCallOptions,
   ): Promise<LeaseKeepAliveResponse> {
     const call = channel.duplex(LeaseService.methods.leaseKeepAlive, {
+      ...(this.#hasChoice && { metadata: REQUIRE_LEADER }),
       ...(signal ? { signal } : {}),
       ...(timeoutMs === undefined ? {} : { timeoutMs }),
     });
@@ -342,89 +296,23 @@ class Client implements EtcdClient {
     throw new RpcError(StatusCode.unavailable, "the keepalive stream ended without an answer");
   }
 
-  async *#watchOnce(channel: Channel, attempt: WatchAttempt): AsyncGenerator<WatchResponse> {
-    const { spec, next, progress } = attempt;
-    const options = { metadata: REQUIRE_LEADER, ...(spec.signal && { signal: spec.signal }) };
-    const call = channel.duplex(WatchService.methods.watch, options);
-    const create = WatchCreateRequest.create({
-      key: spec.key,
-      ...(spec.rangeEnd ? { rangeEnd: spec.rangeEnd } : {}),
-      startRevision: next,
-      prevKv: spec.prevKv ?? false,
-      filters: spec.omitsPuts ? [FilterType.NOPUT] : [],
-      progressNotify: spec.progressNotify ?? false,
-      fragment: spec.fragment ?? false,
-    });
-    const stay = this.#endpoints.onPreferred(() => {
-      attempt.isMoved = true;
-      call.cancel();
-    });
-    try {
-      await call.send({ requestUnion: { kind: "createRequest", value: create } });
-      progress.ask = () => {
-        const value = WatchProgressRequest.create();
-        // A broken stream reports the error to its reader, which opens another one.
-        call.send({ requestUnion: { kind: "progressRequest", value } }).catch(() => {});
-      };
-      if (progress.isWanted) progress.ask();
-      progress.isWanted = false;
-      for await (const response of call.responses) {
-        if (response.compactRevision > 0) {
-          throw new CompactedError(response.compactRevision, response.header, next);
-        }
-        if (response.canceled) {
-          throw new RpcError(
-            StatusCode.failedPrecondition,
-            response.cancelReason || "watch canceled",
-          );
-        }
-        yield response;
-      }
-    } finally {
-      stay();
-      progress.ask = undefined;
-      call.cancel();
-    }
-  }
-
   #call<Request, Response extends { readonly header?: ResponseHeader | undefined }>(
     method: MethodDescriptor<Request, Response, "unary">,
     request: Request,
     options: ClientCallOptions & { readonly repeat: RetryPolicy },
   ): Promise<Response> {
+    const needsLeader =
+      this.#hasChoice &&
+      LEADER_METHODS.has(method) &&
+      !(request as Partial<RangeRequest>).serializable; // Only ranges have the field.
     const send = (): Promise<Response> =>
       this.#endpoints.call(options.repeat, options, (channel, timeoutMs) =>
         channel.unary(method, request, {
           timeoutMs,
+          ...(needsLeader && { metadata: REQUIRE_LEADER }),
           ...(options.signal ? { signal: options.signal } : {}),
         }),
       );
     return this.#leaderSearch?.call(options.repeat, send) ?? send();
   }
-}
-
-/** Sends a progress request on the current connection. Undefined if there is no connection. */
-interface ProgressRequester {
-  ask: (() => void) | undefined;
-  /** Progress was requested while there was no connection. */
-  isWanted: boolean;
-}
-
-interface WatchAttempt {
-  readonly spec: WatchSpec;
-  /** The first revision to deliver. */
-  readonly next: number;
-  readonly progress: ProgressRequester;
-  /** The stream was ended to connect to another member. */
-  isMoved: boolean;
-}
-
-/** Whether a stream error is retried. Errors caused by the request itself are not. */
-function isRetried(code: number): boolean {
-  return (
-    code === StatusCode.unavailable ||
-    code === StatusCode.internal ||
-    code === StatusCode.cancelled ||
-    code === StatusCode.unknown
-  );
 }

@@ -2,10 +2,12 @@
  * Combines several endpoints of one store. Calls go to one endpoint until it cannot be reached
  * ("pick first"). If it is safe, a failed call is then repeated at the next endpoint.
  */
-import { type Clock, delay } from "@sagong/base";
-import { type Channel, NO_CONNECTION, RpcError, StatusCode } from "@sagong/rpc";
-import { ETCD_ERRORS } from "../errors/etcd-errors.ts";
-import { asEtcdError } from "./etcd-error.ts";
+import { type Clock, sleep } from "@sagong/base";
+import { type Channel, type Metadata, NO_CONNECTION, RpcError, StatusCode } from "@sagong/rpc";
+import { ETCD_ERRORS, NOT_APPLIED_TRAILER } from "../errors/etcd-errors.ts";
+import type { ClientCallOptions } from "./etcd-client.ts";
+import { asEtcdError, EtcdError, isEtcdError } from "./etcd-error.ts";
+import { MemberProbe } from "./member-probe.ts";
 
 interface EndpointsDependencies {
   readonly clock: Clock;
@@ -23,9 +25,10 @@ export type RetryPolicy =
   /** A write: may be repeated only if it certainly never reached a member. */
   | "not-sent";
 
-/**
- * Maximum attempts per call. Attempts are at least 25 ms apart, so the retries outlast an election.
- */
+/** Makes a member refuse a call, and end a stream, while it has no leader. Otherwise they would wait. */
+export const REQUIRE_LEADER: Metadata = { hasleader: "true" };
+
+/** Maximum attempts per call. A call waits for a leader until its deadline, though. */
 const MAX_ATTEMPTS = 100;
 const RETRY_MS = 25;
 const DEFAULT_TIMEOUT_MS = 10_000;
@@ -47,7 +50,9 @@ export class Endpoints {
   /** The URLs of `#channels`. Empty if the caller passed channels. */
   #urls: readonly string[];
   readonly #listeners = new Set<() => void>();
+  readonly #probes = new Map<Channel, MemberProbe>();
   #current = 0;
+  #isClosed = false;
 
   /** Accepts URLs or existing channels. */
   constructor(
@@ -105,12 +110,18 @@ export class Endpoints {
     return () => this.#listeners.delete(listener);
   }
 
+  probeOf(channel: Channel): MemberProbe {
+    return this.#probes.getOrInsertComputed(channel, () => new MemberProbe(channel, this.#clock));
+  }
+
+  /** Rejects with errors whose `mayHaveHappened` covers all attempts. */
   async call<T>(
     repeat: RetryPolicy,
-    options: { readonly signal?: AbortSignal | undefined; readonly timeoutMs?: number | undefined },
+    options: ClientCallOptions,
     action: (channel: Channel, timeoutMs: number) => Promise<T>,
   ): Promise<T> {
     const deadlineMs = this.#clock.monotonicMs() + (options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
+    let mayHaveHappened = false;
     for (let attempt = 1; ; attempt++) {
       const channel = this.current;
       const leftMs = deadlineMs - this.#clock.monotonicMs();
@@ -120,19 +131,27 @@ export class Endpoints {
         if (!(error instanceof RpcError)) throw error;
         const isSlow = error.code === StatusCode.deadlineExceeded && !this.#staysWhereSlow;
         if (error.code === StatusCode.unavailable || isSlow) this.leave(channel);
-        if (error.code !== StatusCode.unavailable) throw asEtcdError(error);
-        if (attempt >= this.#channels.length && error.message.includes(CERTIFICATE_REQUIRED))
-          throw new RpcError(error.code, NO_CERTIFICATE, { cause: error });
-        const safe = repeat === "always" || wasNotSent(error);
-        const late = this.#clock.monotonicMs() + RETRY_MS >= deadlineMs;
-        if (!safe || late || attempt >= MAX_ATTEMPTS || options.signal?.aborted)
-          throw asEtcdError(error);
+        mayHaveHappened ||= repeat !== "always" && !hadNoEffect(error);
+        const lacksCertificate =
+          attempt >= this.#channels.length && error.message.includes(CERTIFICATE_REQUIRED);
+        const isLast =
+          error.code !== StatusCode.unavailable ||
+          lacksCertificate ||
+          this.#isClosed ||
+          (mayHaveHappened && !options.isRepeatable) ||
+          this.#clock.monotonicMs() + RETRY_MS >= deadlineMs ||
+          (attempt >= MAX_ATTEMPTS && !isEtcdError(error, "noLeader"));
+        if (!isLast) await sleep(this.#clock, RETRY_MS, options.signal);
+        if (!isLast && !options.signal?.aborted) continue;
+        const text = lacksCertificate ? NO_CERTIFICATE : error.message;
+        const { code, trailers, cause } = error;
+        throw asEtcdError(new RpcError(code, text, { cause, trailers, mayHaveHappened }));
       }
-      await delay(this.#clock, RETRY_MS, options.signal);
     }
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
     const all = new Set([...this.#channels, ...this.#known.values()]);
     await Promise.all([...all].map((channel) => channel.close()));
   }
@@ -146,14 +165,32 @@ export class Endpoints {
   }
 }
 
+/** Statuses with which a store refuses a request as a whole. */
+const REFUSALS: ReadonlySet<StatusCode> = new Set([
+  StatusCode.invalidArgument,
+  StatusCode.notFound,
+  StatusCode.permissionDenied,
+  StatusCode.resourceExhausted,
+  StatusCode.failedPrecondition,
+  StatusCode.outOfRange,
+  StatusCode.unauthenticated,
+]);
+
 /**
  * Whether the call certainly did not reach the log: either no connection was made, or the member
  * rejected the call before proposing it. A closed channel does not count. Closing also ends running
  * calls, and their writes may have been applied.
  */
-export function wasNotSent({ message }: RpcError): boolean {
+export function wasNotSent({ message, trailers }: RpcError): boolean {
   const texts = [NO_CONNECTION, "ECONNREFUSED", `etcdserver: ${ETCD_ERRORS.noLeader[1]}`];
-  return texts.some((text) => message.includes(text));
+  return NOT_APPLIED_TRAILER in trailers || texts.some((text) => message.includes(text));
+}
+
+function hadNoEffect(error: RpcError): boolean {
+  if (wasNotSent(error)) return true;
+  const known = asEtcdError(error);
+  // etcd applies the write that exceeds its quota, and then reports the error.
+  return known instanceof EtcdError && REFUSALS.has(known.code) && known.reason !== "noSpace";
 }
 
 function hasTls(url: string): boolean {

@@ -35,6 +35,8 @@ export interface ClientCallOptions {
   readonly signal?: AbortSignal | undefined;
   /** Timeout in milliseconds for the whole call, including retries. */
   readonly timeoutMs?: number | undefined;
+  /** Repeats a write even if it may have happened. For writes that do no harm twice. */
+  readonly isRepeatable?: boolean | undefined;
 }
 
 export interface WatchSpec {
@@ -57,7 +59,10 @@ export interface WatchSpec {
    * that the store has been restored.
    */
   readonly repeatsLast?: boolean;
-  /** The watch fails if the members that it reaches have no leader for this time. Default: it waits. */
+  /**
+   * The watch probes its member, and fails if no member has served it for this time. Default: it
+   * sends no probes, and retries for ever.
+   */
   readonly leaderWaitMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }

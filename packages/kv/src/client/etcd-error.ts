@@ -17,7 +17,8 @@ export class EtcdError extends RpcError {
     // The status comes from the table, because watches and older versions of etcd return another
     // status, or none.
     const code = StatusCode[ETCD_ERRORS[reason][0]];
-    super(code, cause.message, { cause, trailers: cause.trailers });
+    const { trailers, mayHaveHappened } = cause;
+    super(code, cause.message, { cause, trailers, mayHaveHappened });
     this.reason = reason;
   }
 }
@@ -43,4 +44,17 @@ export function asEtcdError(error: unknown): unknown {
   if (!(error instanceof RpcError) || error instanceof EtcdError) return error;
   const reason = REASONS.get(error.message.replace(STATUS_PREFIX, ""));
   return reason === undefined ? error : new EtcdError(reason, error);
+}
+
+const TRANSIENT: ReadonlySet<StatusCode> = new Set([
+  StatusCode.unavailable,
+  StatusCode.deadlineExceeded,
+  StatusCode.internal,
+  StatusCode.cancelled,
+  StatusCode.unknown,
+]);
+
+/** Whether the cause is a member or a connection. Errors caused by the request itself are lasting. */
+export function isTransient(error: unknown): error is RpcError {
+  return error instanceof RpcError && TRANSIENT.has(error.code);
 }

@@ -9,7 +9,7 @@ export {
   type WatchSpec,
 } from "./etcd-client.ts";
 export { wasNotSent } from "./endpoints.ts";
-export { EtcdError, type EtcdErrorCode, isEtcdError } from "./etcd-error.ts";
+export { EtcdError, type EtcdErrorCode, isEtcdError, isTransient } from "./etcd-error.ts";
 export { createReloadingReader } from "../tls/reload-files.ts";
 export { FULL_ALONE_TEXT } from "../errors/space-shortage.ts";
 export { findShortage } from "./find-shortage.ts";

@@ -62,7 +62,7 @@ export class Queue {
 
   /** Joins the queue at its end. A lease that is already in the queue keeps its place and its value. */
   async join(lease: bigint, value: Uint8Array): Promise<JoinResult> {
-    const options = { signal: this.#signal };
+    const options = { signal: this.#signal, isRepeatable: true };
     const owner = lease === 0n ? await this.#newLease() : lease;
     const key = concatBytes([this.#prefix, encodeUtf8(owner.toString(16))]);
     const { header, succeeded, responses } = await this.#store.txn(
@@ -209,10 +209,13 @@ export function leave(
   { key, revision }: Pick<QueueEntry, "key" | "revision">,
 ): Promise<TxnResponse> {
   const value = DeleteRangeRequest.create({ key });
-  return store.txn({
-    compare: [compareCreateRevision(key, revision)],
-    success: [{ request: { kind: "requestDeleteRange", value } }],
-  });
+  return store.txn(
+    {
+      compare: [compareCreateRevision(key, revision)],
+      success: [{ request: { kind: "requestDeleteRange", value } }],
+    },
+    { isRepeatable: true },
+  );
 }
 
 function compareCreateRevision(key: Uint8Array, revision: number): Compare {

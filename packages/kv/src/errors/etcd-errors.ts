@@ -92,3 +92,6 @@ export const ETCD_ERRORS = {
 export type EtcdErrorCode = keyof typeof ETCD_ERRORS;
 /** A gRPC status by its name. */
 export type EtcdErrorStatus = (typeof ETCD_ERRORS)[EtcdErrorCode][0];
+
+/** Marks the error of a write that will never be applied, where etcd's text leaves that open. */
+export const NOT_APPLIED_TRAILER = "sagong-not-applied";

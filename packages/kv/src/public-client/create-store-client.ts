@@ -29,7 +29,9 @@ import { type Entry, entryOf } from "./entry.ts";
 import { boundsOf, encodeKey, type KeyRange } from "./key-range.ts";
 import { HeldLease, type Lease } from "./lease.ts";
 import { HeldLock, type Lock } from "./lock.ts";
+import { type Mirror, type MirrorOptions, RangeMirror } from "./mirror.ts";
 import { acquireQueuePosition, type HoldOptions, type QueueDependencies } from "./queue-place.ts";
+import { KeptRegistration, type RegisterOptions, type Registration } from "./registration.ts";
 import {
   type SoftwareTransaction,
   transact,
@@ -84,6 +86,8 @@ const WATCH_OPTIONS: OptionNames<WatchOptions> = {
   onLost: true,
   signal: true,
 };
+const MIRROR_OPTIONS: OptionNames<MirrorOptions> = { onChange: true, onError: true, signal: true };
+const REGISTER_OPTIONS: OptionNames<RegisterOptions> = { ttl: true, onError: true, signal: true };
 
 interface StoreClientParts<Value> {
   readonly client: EtcdClient;
@@ -214,6 +218,22 @@ class EtcdStoreClient<Value> implements StoreClient<Value> {
     return new ChangeWatch(range, { ...dependencies, revision, previous, onLost });
   }
 
+  async mirror(range: KeyRange, options: MirrorOptions<Value> = {}): Promise<Mirror<Value>> {
+    checkOptions("mirror()", options, MIRROR_OPTIONS);
+    const dependencies = { ...this.#foundation, store: this, closed: this.#closed };
+    return await new RangeMirror(range, options, dependencies).start();
+  }
+
+  async register(
+    key: string,
+    value: Value | Uint8Array,
+    options: RegisterOptions = {},
+  ): Promise<Registration<Value>> {
+    checkOptions("register()", options, REGISTER_OPTIONS);
+    const dependencies = { ...this.#queueDependencies(), codec: this.#codec, closed: this.#closed };
+    return await new KeptRegistration(key, value, options, dependencies).start();
+  }
+
   async lease(ttlSeconds: number, options?: CallOptions): Promise<Lease> {
     const { clock } = this.#foundation;
     const askedAtMs = clock.monotonicMs();
@@ -292,7 +312,8 @@ class EtcdStoreClient<Value> implements StoreClient<Value> {
   #grant(ttl: number, options: CallOptions | undefined): Promise<LeaseGrantResponse> {
     if (!Number.isInteger(ttl))
       throw new TypeError(`The time to live is ${String(ttl)}, expected whole seconds`);
-    return this.#client.leaseGrant({ ttl }, options);
+    // A surplus lease has no keys, and expires.
+    return this.#client.leaseGrant({ ttl }, { ...options, isRepeatable: true });
   }
 
   #queueDependencies(): QueueDependencies {

@@ -1,9 +1,10 @@
 /** Leader election between programs. The leader also publishes a value. */
-import { equalBytes } from "@sagong/base";
-import { Queue, setValue } from "../client/index.ts";
+import { checkOptions, equalBytes, errorText, type OptionNames } from "@sagong/base";
+import { isEtcdError, isTransient, Queue, setValue } from "../client/index.ts";
 import { type Codec, encodeWith } from "./codec.ts";
 import { type Entry, entryOf } from "./entry.ts";
 import { encodeKey } from "./key-range.ts";
+import { LostError } from "./lease.ts";
 import {
   acquireQueuePosition,
   type Held,
@@ -12,12 +13,19 @@ import {
   type QueueDependencies,
   type QueuePositionParts,
 } from "./queue-place.ts";
+import { anySignal, keepTrying, type RecoveryOptions } from "./recovery.ts";
 import { LEADER_WAIT_MS } from "./watch.ts";
 
 /** Options of calls that only observe an election. */
 export interface ObserveOptions {
   /** Cancels the call. */
   readonly signal?: AbortSignal | undefined;
+}
+
+/** Options of `lead()`. */
+export interface LeadOptions extends RecoveryOptions {
+  /** If this program crashes, the next one takes over after this many seconds. Default: 10. */
+  readonly ttl?: number | undefined;
 }
 
 /** An election, identified by its name. Programs take part with `campaign()`. Any program can ask who leads. */
@@ -27,6 +35,19 @@ export interface Election<Value = string> {
    * leader's address.
    */
   campaign(value: Value | Uint8Array, options?: HoldOptions): Promise<Leadership<Value>>;
+  /**
+   * Runs `work` whenever this program is the leader. `work` must end when `leadership.lost` is
+   * aborted. The program then campaigns again, also through outages of the store.
+   *
+   * If `work` ends while it leads, the program resigns and the call settles like `work`. If the
+   * signal is aborted, `lost` is, too: the call waits for `work`, resigns and resolves. It rejects
+   * if the store refuses the campaign, for example for lack of permission.
+   */
+  lead(
+    value: Value | Uint8Array,
+    work: (leadership: Leadership<Value>) => Promise<unknown>,
+    options?: LeadOptions,
+  ): Promise<void>;
   /** Key and value of the leader; undefined if there is no leader. */
   leader(options?: ObserveOptions): Promise<Entry<Value> | undefined>;
   /**
@@ -44,6 +65,8 @@ export interface Leadership<Value = string> extends Held {
   resign(): Promise<void>;
 }
 
+const LEAD_OPTIONS: OptionNames<LeadOptions> = { ttl: true, signal: true, onError: true };
+
 export class QueueElection<Value> implements Election<Value> {
   readonly #name: string;
   readonly #dependencies: QueueDependencies & { readonly closed: AbortSignal };
@@ -59,7 +82,10 @@ export class QueueElection<Value> implements Election<Value> {
     this.#codec = codec;
   }
 
-  async campaign(value: Value | Uint8Array, options: HoldOptions = {}): Promise<Leadership<Value>> {
+  async campaign(
+    value: Value | Uint8Array,
+    options: HoldOptions = {},
+  ): Promise<HeldLeadership<Value>> {
     const encoded = encodeWith(this.#codec, value);
     const request = { ...options, name: this.#name, value: encoded, waits: true };
     const place = await acquireQueuePosition(
@@ -70,6 +96,29 @@ export class QueueElection<Value> implements Election<Value> {
     if (!place) throw new Error(`Cannot lead "${this.#name}": another does`); // Unreachable, because the call waits.
     await place.updateQueuedValue(encoded);
     return place;
+  }
+
+  async lead(
+    value: Value | Uint8Array,
+    work: (leadership: Leadership<Value>) => Promise<unknown>,
+    options: LeadOptions = {},
+  ): Promise<void> {
+    checkOptions("lead()", options, LEAD_OPTIONS);
+    const signal = this.#signalOf(options.signal);
+    const { ttl: lease, onError } = options;
+    let failure: { readonly error: unknown } | undefined;
+    await keepTrying(this.#dependencies.clock, { signal, onError }, async () => {
+      let leadership: HeldLeadership<Value>;
+      try {
+        leadership = await this.campaign(value, { lease, signal });
+      } catch (error) {
+        if (signal.aborted || isLoss(error)) throw error;
+        failure = { error };
+        return;
+      }
+      failure = await leadership.serve(work, signal);
+    });
+    if (failure) throw failure.error;
   }
 
   async leader({ signal }: ObserveOptions = {}): Promise<Entry<Value> | undefined> {
@@ -96,13 +145,13 @@ export class QueueElection<Value> implements Election<Value> {
   }
 
   #signalOf(signal: AbortSignal | undefined): AbortSignal {
-    const { closed } = this.#dependencies;
-    return signal ? AbortSignal.any([closed, signal]) : closed;
+    return anySignal(this.#dependencies.closed, signal);
   }
 }
 
 class HeldLeadership<Value> extends HeldQueuePosition implements Leadership<Value> {
   readonly #codec: Codec<Value>;
+  #hasResigned = false;
 
   constructor(parts: QueuePositionParts, codec: Codec<Value>) {
     super(parts);
@@ -125,6 +174,33 @@ class HeldLeadership<Value> extends HeldQueuePosition implements Leadership<Valu
   }
 
   resign(): Promise<void> {
+    this.#hasResigned = true;
     return this.release();
   }
+
+  /** Runs `work` and resigns. Rejects if the leadership was lost first. Resolves with the failure of `work`. */
+  async serve(
+    work: (leadership: Leadership<Value>) => Promise<unknown>,
+    signal: AbortSignal,
+  ): Promise<{ readonly error: unknown } | undefined> {
+    const stop = (): void => this.abandon(signal.reason);
+    signal.addEventListener("abort", stop);
+    let failure: { readonly error: unknown } | undefined;
+    try {
+      if (!signal.aborted) await work(this);
+    } catch (error) {
+      failure = { error };
+    }
+    signal.removeEventListener("abort", stop);
+    const isLost = this.lost.aborted && !this.#hasResigned;
+    await this.release().catch(() => {}); // The lease is no longer renewed, so the key expires.
+    if (!isLost) return failure;
+    const text = `The leadership has ended: ${errorText(this.lost.reason)}`;
+    throw new Error(text, { cause: failure?.error ?? this.lost.reason });
+  }
+}
+
+/** Whether a campaign has failed for a reason that a new campaign need not meet. */
+function isLoss(error: unknown): boolean {
+  return error instanceof LostError || isTransient(error) || isEtcdError(error, "leaseNotFound");
 }

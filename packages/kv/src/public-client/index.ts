@@ -6,11 +6,14 @@ export { bytes, type Codec, json, text } from "./codec.ts";
 export { type Comparison, type Condition, key, type KeyConditions } from "./condition.ts";
 export { connectStore, type ConnectStoreOptions } from "./connect-store.ts";
 export { createStoreClient } from "./create-store-client.ts";
-export type { Election, Leadership, ObserveOptions } from "./election.ts";
+export type { Election, Leadership, LeadOptions, ObserveOptions } from "./election.ts";
 export type { Entry } from "./entry.ts";
 export type { KeyRange } from "./key-range.ts";
 export type { Lease } from "./lease.ts";
 export type { Lock } from "./lock.ts";
+export type { Mirror, MirrorOptions } from "./mirror.ts";
+export type { RecoveryOptions } from "./recovery.ts";
+export type { RegisterOptions, Registration } from "./registration.ts";
 export type { Held, HoldOptions } from "./queue-place.ts";
 export {
   ConflictError,

@@ -21,16 +21,22 @@ export interface Lease extends AsyncDisposable {
   revoke(): Promise<void>;
 }
 
+/** TTL in seconds of locks, leaderships and registrations. */
+export const DEFAULT_TTL = 10;
 /** Renewals per TTL, the same as in clientv3. */
 const RENEWALS_PER_TTL = 3;
 /** Delay after a failed renewal. Another member may answer. */
 const RETRY_MS = 100;
+
+/** A lease has ended, or a key in a queue was deleted. */
+export class LostError extends Error {}
 
 export class HeldLease implements Lease {
   readonly id: bigint;
   readonly #client: EtcdClient;
   readonly #clock: Clock;
   readonly #end = new AbortController();
+  #isRevoked = false;
 
   constructor(grant: LeaseGrant, { client, clock, closed }: LeaseDependencies) {
     const { id, ttlSeconds, askedAtMs } = grant;
@@ -51,10 +57,16 @@ export class HeldLease implements Lease {
   }
 
   async revoke(): Promise<void> {
-    if (this.ended.aborted) return;
+    if (this.#isRevoked) return;
+    this.#isRevoked = true;
+    const hasEnded = this.ended.aborted;
     this.release();
+    const revoked = this.#client.leaseRevoke(this.id, { isRepeatable: true });
+    // The store may still have a lease that was not renewed in time, and its keys block others. The
+    // caller does not wait for that store. If this fails, the lease expires.
+    if (hasEnded) return void revoked.catch(() => {});
     try {
-      await this.#client.leaseRevoke(this.id);
+      await revoked;
     } catch (error) {
       // The lease has already ended, which is the wanted result.
       if (!(error instanceof EtcdError) || error.reason !== "leaseNotFound") throw error;
@@ -63,7 +75,7 @@ export class HeldLease implements Lease {
 
   /** Stops the renewals. The lease expires at the end of its TTL. */
   release(why = "the lease was given up"): void {
-    this.#end.abort(new Error(why));
+    this.#end.abort(new LostError(why));
   }
 
   [Symbol.asyncDispose](): Promise<void> {

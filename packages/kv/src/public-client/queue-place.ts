@@ -5,10 +5,18 @@
  */
 import { checkOptions, type Clock, decodeUtf8, type OptionNames, sleep } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
-import { leave, Queue, type EtcdClient, type JoinResult, type KeyValue } from "../client/index.ts";
+import {
+  isTransient,
+  leave,
+  Queue,
+  type EtcdClient,
+  type JoinResult,
+  type KeyValue,
+} from "../client/index.ts";
 import type { Condition } from "./condition.ts";
 import { encodeKey } from "./key-range.ts";
-import type { Lease } from "./lease.ts";
+import { DEFAULT_TTL, type Lease, LostError } from "./lease.ts";
+import { anySignal } from "./recovery.ts";
 
 /** Options of `lock()` and `campaign()`. */
 export interface HoldOptions {
@@ -40,7 +48,7 @@ export interface Held extends AsyncDisposable {
   readonly isHeld: Condition<never>;
   /**
    * Aborted when the place is lost or may be lost. The signal's reason says whether the place was
-   * released, its key was deleted, or its lease ended.
+   * released, its key was deleted or cannot be read, or its lease ended.
    */
   readonly lost: AbortSignal;
 }
@@ -60,12 +68,13 @@ export interface QueuePositionParts {
   readonly isOwnLease: boolean;
 }
 
-const RETRY_MS = 1_000;
+const RETRY_MS = 100;
 
 export class HeldQueuePosition implements Held {
   readonly lost: AbortSignal;
   protected readonly parts: QueuePositionParts;
   readonly #given = new AbortController();
+  #isReleased = false;
 
   constructor(parts: QueuePositionParts) {
     this.parts = parts;
@@ -84,23 +93,30 @@ export class HeldQueuePosition implements Held {
     return [this.key, "createRevision", "=", this.revision];
   }
 
-  /** Aborts `lost` when the key is deleted after the revision `seen`. Never rejects. */
+  /** Aborts `lost` when the key is deleted after the revision `seen`, or cannot be read. Never rejects. */
   async followKey(name: Uint8Array, seen: number, clock: Clock): Promise<void> {
     const { client, place } = this.parts;
     while (!this.lost.aborted) {
       try {
-        await new Queue(client, name, this.lost).waitUntilGone(place, seen);
+        await new Queue(client, name, this.lost, Infinity).waitUntilGone(place, seen);
         await this.release(`its key ${this.key} was deleted`);
-      } catch {
-        // While the store cannot be asked, the lease alone limits the place.
-        await sleep(clock, RETRY_MS, this.lost);
+      } catch (error) {
+        // While the store cannot be reached, the lease alone limits the place.
+        if (isTransient(error)) await sleep(clock, RETRY_MS, this.lost);
+        else this.abandon(error);
       }
     }
   }
 
+  /** Aborts `lost`. The place stays taken until it is released, so that its holder can finish. */
+  abandon(reason: unknown): void {
+    this.#given.abort(reason);
+  }
+
   async release(why = "it was given up"): Promise<void> {
-    if (this.#given.signal.aborted) return;
-    this.#given.abort(new Error(why));
+    if (this.#isReleased) return;
+    this.#isReleased = true;
+    this.abandon(new Error(why));
     const { client, place, lease, isOwnLease } = this.parts;
     if (isOwnLease) await lease.revoke();
     else await leave(client, place);
@@ -121,7 +137,6 @@ interface QueueRequest extends HoldOptions {
   readonly waits: boolean;
 }
 
-const DEFAULT_TTL = 10;
 const OPTIONS: OptionNames<HoldOptions> = { lease: true, signal: true, timeoutMs: true };
 
 /** Joins the queue `name`, and resolves once this program is first in the queue. */
@@ -147,13 +162,13 @@ export async function acquireQueuePosition<Kind extends HeldQueuePosition>(
   };
   const timer = timeoutMs === undefined ? undefined : clock.schedule(timeoutMs, giveUp);
   const isOwnLease = typeof given === "number";
-  let waiting = AbortSignal.any([late.signal, ...(signal ? [signal] : [])]);
+  let waiting = anySignal(late.signal, signal);
   let lease: Lease | undefined;
   let held: Kind | undefined;
   try {
     lease = isOwnLease ? await grant(given, waiting) : given;
     waiting = AbortSignal.any([lease.ended, waiting]);
-    const queue = new Queue(client, prefix, waiting);
+    const queue = new Queue(client, prefix, waiting, Infinity);
     const place = await queue.join(lease.id, value);
     held = make({ client, place, lease, isOwnLease });
     if (waits) await queue.waitUntilFirst(place, refuseForeign);
@@ -162,7 +177,7 @@ export async function acquireQueuePosition<Kind extends HeldQueuePosition>(
       void held.followKey(prefix, header?.revision ?? place.revision, clock);
       return held;
     }
-    if (waits) throw new Error(`Cannot hold "${name}": its key ${held.key} was deleted`);
+    if (waits) throw new LostError(`Cannot hold "${name}": its key ${held.key} was deleted`);
     if (first) refuseForeign(first);
   } catch (error) {
     const cause: unknown = waiting.aborted ? waiting.reason : error;

@@ -10,7 +10,9 @@ import type { Entry } from "./entry.ts";
 import type { KeyRange } from "./key-range.ts";
 import type { Lease } from "./lease.ts";
 import type { Lock } from "./lock.ts";
+import type { Mirror, MirrorOptions } from "./mirror.ts";
 import type { HoldOptions } from "./queue-place.ts";
+import type { RegisterOptions, Registration } from "./registration.ts";
 import type { SoftwareTransaction, TransactOptions } from "./software-transaction.ts";
 import type { Operation, Transaction, TransactionResult } from "./transaction.ts";
 import type { LostChanges, Watch } from "./watch.ts";
@@ -81,7 +83,8 @@ export interface Listing<Value = string> {
 
 /**
  * A client for a Sagong or etcd v3 store. A call that the store refuses rejects with `EtcdError`,
- * whose `reason` names the cause. A call that cannot reach the store rejects with `RpcError`. Keys
+ * whose `reason` names the cause. A call that cannot reach the store rejects with `RpcError`. Both
+ * say in `mayHaveHappened` whether a write may take effect all the same. Keys
  * are text. Values are text by default; `as()` selects another type. Values can always be written
  * as bytes, too.
  */
@@ -130,6 +133,14 @@ export interface StoreClient<Value = string> extends AsyncDisposable {
   ): Promise<Result>;
   /** Watches a key or a range: `for await (const change of await store.watch("key")) …` */
   watch(range: KeyRange, options?: WatchOptions): Promise<Watch<Value>>;
+  /** Keeps a local copy of a range: `using config = await store.mirror({ prefix: "config/" })`. */
+  mirror(range: KeyRange, options?: MirrorOptions<Value>): Promise<Mirror<Value>>;
+  /** Keeps a key while this program runs: `await using me = await store.register("workers/1", url)`. */
+  register(
+    key: string,
+    value: Value | Uint8Array,
+    options?: RegisterOptions,
+  ): Promise<Registration<Value>>;
   /** Creates a lease with this TTL. The client renews it until it is revoked or the client is closed. */
   lease(ttlSeconds: number, options?: CallOptions): Promise<Lease>;
   /** Waits for the lock and holds it: `await using lock = await store.lock("report")`. */

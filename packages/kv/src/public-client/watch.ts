@@ -31,7 +31,7 @@ export interface LostChanges {
  * Yields every change from a given revision onward, in order and exactly once, even after lost
  * connections. To stop, use `break`, call `stop()` or abort the `signal` option. Without `onLost`,
  * throws `CompactedError` if the store was compacted before some changes were read. Throws
- * `EtcdError` if the members that it reaches have no leader for ten seconds.
+ * `RpcError` if no member has served it for ten seconds.
  */
 export interface Watch<Value = string> extends AsyncIterable<Change<Value>>, Disposable {
   /**
@@ -54,7 +54,7 @@ export interface WatchDependencies<Value> {
   readonly signals: readonly AbortSignal[];
 }
 
-/** Time after which a watch fails on members without a leader. A call waits as long by default. */
+/** Time after which a watch fails if no member serves it. A call waits as long by default. */
 export const LEADER_WAIT_MS = 10_000;
 const PROGRESS_EVERY_MS = 50;
 
@@ -141,7 +141,7 @@ export class ChangeWatch<Value> implements Watch<Value> {
   }
 }
 
-function changeOf<Value>(
+export function changeOf<Value>(
   { type, kv, prevKv }: Event,
   codec: Codec<Value>,
 ): Change<Value> | undefined {
