@@ -58,7 +58,7 @@ nodes-without-room | claim | Sagong | nodes where the driver had no room
 lost-claims | Node | node | [claims whose files a restore has left](../operate/backups.md#files-without-a-claim)
 volume-id | VolumeAttachment | Sagong | the driver's id of the volume
 simulated | label and taint of a Node | Sagong | marks a simulated node
-tunnel wireguard-key | Node | node | [tunnels between machines](../operate/encryption.md)
+tunnel wireguard-key | Node | node | [tunnels between machines](../operate/machines.md#encryption)
 simulated-settings | Node | Sagong | the last settings of a simulated node
 machine certificates | Node | Sagong | the machine's id; the serial numbers of its certificates
 restart restarting restarted restart-failed service-restart | Node | Sagong | request and progress of a machine's restart
