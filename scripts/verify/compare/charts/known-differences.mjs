@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * The differences that docs/reference/compatibility.md lists, as patterns for the mirror's lines.
+ * The known differences from kube-apiserver, as patterns for the mirror's lines.
  * Two more belong to certain builds of kube-apiserver.
  * @type {Readonly<Record<string, RegExp>>}
  */
