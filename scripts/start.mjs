@@ -1,5 +1,5 @@
 // @ts-check
-/** `npm start`: installs, builds, and runs a cluster in the foreground (`sagong start`). */
+/** `npm start` and `npm run chaos`: installs, builds, and runs `sagong` with these arguments. */
 import { spawn } from "node:child_process";
 import { install, root } from "./lib/prepare.mjs";
 
@@ -8,7 +8,7 @@ const { bundleProgram } = await import("./build/bundled-program.mjs");
 await bundleProgram();
 const child = spawn(
   process.execPath,
-  [`${root}packages/cli/bin/sagong.mjs`, "start", ...process.argv.slice(2)],
+  [`${root}packages/cli/bin/sagong.mjs`, ...process.argv.slice(2)],
   { stdio: "inherit" },
 );
 // Ctrl-C in a terminal reaches the child directly. A signal that was sent only to this process does

@@ -111,6 +111,7 @@ const EXEMPTIONS: readonly {
       "apps/src/dev/run-test.ts": "the user's own test command",
       "cli/src/images/load-and-save.ts": "an archive",
       "apps/src/project/build/run-builder.ts": "colours of a build",
+      "cli/src/chaos/user-command.ts": "the user's own command",
       "cli/src/kv/run-program.ts": "the user's own command",
       "cli/src/kv/session.ts": "keys and values",
       "cli/src/objects/diff/compare-folders.ts": "colours of the user's diff program",

@@ -40,8 +40,8 @@ export const PACKAGE_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   compose: ["base", "api", "client", "addons"],
   apps: [...COMPONENTS, "orchestrator", "addons", "insight", "doctor", "compose"],
   mcp: ["base", "api", "client", "insight"],
-  cli: [...STORE, ...COMPONENTS, "orchestrator", ...TOOLS, "apps", "mcp"],
+  robustness: [...STORE, ...COMPONENTS, "addons"],
+  cli: [...STORE, ...COMPONENTS, "orchestrator", ...TOOLS, "apps", "mcp", "robustness"],
   // For tests
   fixtures: [...COMPONENTS, "addons", "insight"],
-  robustness: [...STORE, ...COMPONENTS, "addons"],
 };

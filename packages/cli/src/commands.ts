@@ -43,6 +43,7 @@ export const COMMANDS: Commands = toCommandMap({
   alerts: async () => (await import("./commands/alerts.ts")).alertsCommand,
   image: async () => (await import("./images/image-command.ts")).imageCommand,
   kv: async () => (await import("./kv/kv-command.ts")).kvCommand,
+  chaos: async () => (await import("./chaos/chaos-command.ts")).chaosCommand,
   import: async () => (await import("./import/import-command.ts")).importCommand,
   operator: async () => (await import("./operator/operator-command.ts")).operatorCommand,
   types: async () => (await import("./operator/types-command.ts")).typesCommand,

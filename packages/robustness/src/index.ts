@@ -20,6 +20,9 @@ export { type Conditions, describeConditions, drawConditions } from "./traffic/c
 export { createTraffic } from "./traffic/simulated-traffic.ts";
 export { Traffic, type TrafficSurges } from "./traffic/traffic.ts";
 export type { FaultGroup } from "./faults/fault.ts";
+// Runs on real processes
+export { chaosProfile, ChaosRun } from "./chaos/chaos-run.ts";
+export { RunLog } from "./chaos/run-log.ts";
 // Reports
 export type { RecordedRun } from "./report/recorded-run.ts";
 export { renderHtml } from "./report/html.ts";

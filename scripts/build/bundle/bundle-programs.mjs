@@ -23,6 +23,8 @@ const ENTRIES = { ...LIBRARY_ENTRIES, main: "packages/cli/src/main.ts" };
 
 const BUILTIN_IMPORT = /^import (\{[\w, ]+\}) from ("node:\w+");$/gm;
 
+/** Matches the files of the page that `sagong chaos` writes. */
+const TIMELINE_PAGE = /report[\\/]page[\\/]/;
 /** Matches the URL of a worker thread's program, such as `./job-worker.ts`. */
 const WORKER_URL = /new URL\("([\w./-]+-worker\.ts)", import\.meta\.url\)/;
 
@@ -78,7 +80,8 @@ export async function bundlePrograms({ root, folder, external, isQuick = false }
     banner: ({ isEntry, name }) => (isEntry && name in LIBRARY_ENTRIES ? OLD_NODE_WARNING : ""),
     entryFileNames: "[name].js",
     chunkFileNames: (chunk) => `chunks/${chunkName(chunk)}.js`,
-    assetFileNames: "[name][extname]",
+    assetFileNames: ({ originalFileNames: [source = ""] }) =>
+      `${TIMELINE_PAGE.test(source) ? "timeline/" : ""}[name][extname]`,
   };
   const { output } = await bundle.write({
     ...options,

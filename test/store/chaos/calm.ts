@@ -1,7 +1,7 @@
 /** The first part of a run in drawn conditions has no fault. Nothing may go wrong in it. */
+import { type Clock, sleep } from "@sagong/base";
 import { checkNoFailures, type Traffic, type Violation } from "@sagong/robustness";
 import type { ChaosCluster } from "./cluster.ts";
-import { interruptibleWait } from "./interruptible-wait.ts";
 
 const CALM_MS = 25_000;
 /** A request of the last seconds may still wait for its answer. Clients give up after 9 s. */
@@ -13,12 +13,13 @@ const MEMORY_BYTES_MAX = 320 * MIB;
 export async function checkCalm(
   cluster: ChaosCluster,
   traffic: Traffic,
+  clock: Clock,
   signal: AbortSignal,
 ): Promise<readonly Violation[]> {
   const termBefore = await readTerm(cluster);
-  const beganMs = performance.now();
-  await interruptibleWait(CALM_MS, signal);
-  const finishedMs = performance.now() - UNFINISHED_MS;
+  const beganMs = clock.monotonicMs();
+  await sleep(clock, CALM_MS, signal);
+  const finishedMs = clock.monotonicMs() - UNFINISHED_MS;
   const operations = traffic.history.operations.filter(
     ({ calledMs }) => calledMs >= beganMs && calledMs < finishedMs,
   );

@@ -11,29 +11,27 @@
  * R5 drawn conditions last for the whole run, which then begins without a fault (calm.ts). They
  *    extend the limit of R3 by the time of an election and a write.
  */
-import { errorText, randomBelow, seededRandom } from "@sagong/base";
+import { randomBelow, seededRandom, sleep } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
 import {
+  chaosProfile,
+  ChaosRun,
   type Conditions,
-  type FinalState,
+  ETCD_MODEL,
   type History,
+  RunLog,
   type TraceEvent,
-  type Traffic,
   type Violation,
   writeMs,
 } from "@sagong/robustness";
 import { checkCalm } from "./calm.ts";
-import { chaosTraffic, makeFirstWrite, probeMembers } from "./chaos-traffic.ts";
-import { checkChaosHistory, readFinalStates } from "./checks.ts";
 import { ChaosCluster } from "./cluster.ts";
 import type { EtcdReport } from "./etcd-report.ts";
+import { adaptToEtcd, makeFirstWrite } from "./etcd-traffic.ts";
 import { Deck } from "./faults/deck.ts";
 import { type ChaosFault, faultName, type FaultContext } from "./faults/fault.ts";
-import { interruptibleWait } from "./interruptible-wait.ts";
-import { measureOutage } from "./measure-outage.ts";
 import type { ChaosMember } from "./member.ts";
-import { Monitor } from "./monitor.ts";
 import type { Progress } from "./progress.ts";
-import { RunLog } from "./run-log.ts";
 
 /** Much longer than necessary, for busy machines. The longest measured time is reported. */
 const PROGRESS_LIMIT_MS = 30_000;
@@ -95,7 +93,7 @@ export interface ChaosResult {
 
 /** Rejects if the run cannot be performed. Errors of the store are part of the result. */
 export async function runChaos(options: ChaosOptions): Promise<ChaosResult> {
-  const run = new ChaosRun(options);
+  const run = new FaultMatrixRun(options);
   try {
     return await run.run();
   } finally {
@@ -103,7 +101,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosResult> {
   }
 }
 
-class ChaosRun {
+class FaultMatrixRun {
   readonly #options: ChaosOptions;
   readonly #log: RunLog;
   readonly #faultsByKind: Record<string, number> = {};
@@ -112,12 +110,10 @@ class ChaosRun {
   /** The name of the fault that has struck last. */
   #striking = "";
   readonly #cluster: ChaosCluster;
-  /** The periods use the same clock as the history. */
-  readonly #unsettled: { readonly fromMs: number; readonly toMs: number }[] = [];
   #hasPassed = false;
 
   constructor(options: ChaosOptions) {
-    const log = new RunLog(options.progress);
+    const log = new RunLog(realClock(), (line) => options.progress.line(line));
     this.#options = options;
     this.#log = log;
     this.#cluster = new ChaosCluster({
@@ -148,30 +144,33 @@ class ChaosRun {
     }
     await cluster.start();
     this.#log.say(`${memberCount} members serve`);
-    const monitor = new Monitor(cluster, this.#log);
-    const traffic = chaosTraffic(cluster, { seed, operationsPerSecond, isForEtcd, conditions });
-    if (isForEtcd) await makeFirstWrite(cluster, traffic);
-    traffic.start();
-    let finalStates: readonly FinalState[] = [];
+    const target = {
+      members: cluster.members.map(({ name }) => name),
+      connect: (name: string) => cluster.channel(cluster.member(name)),
+      heal: () => this.#heal(),
+    };
+    const profile = chaosProfile(memberCount, operationsPerSecond);
+    const clients = isForEtcd
+      ? { profile: adaptToEtcd(profile), filter: ETCD_MODEL }
+      : { profile, conditions, isPatient: conditions !== undefined };
+    const run = new ChaosRun(target, this.#log, { seed, ...clients });
+    if (isForEtcd) await makeFirstWrite(cluster, run.traffic);
+    run.traffic.start();
     const stopCollecting = etcdReport?.keepCollecting(cluster);
     try {
-      await this.#injectFaultsUntilDone(traffic);
-      finalStates = await this.#finishTraffic(traffic);
+      await this.#injectFaultsUntilDone(run);
+      await run.finish(END_LIMIT_MS);
       await etcdReport?.collectLogs(cluster, { isLast: true });
     } finally {
       stopCollecting?.();
-      await monitor.stop();
+      await run.monitor.stop();
     }
     this.#log.say("judging what clients were told");
-    const { history } = traffic;
-    const unsettled = this.#unsettled;
-    for (const violation of traffic.violations) this.#log.recordViolation(violation);
-    for (const violation of checkChaosHistory(history, { finalStates, unsettled }))
-      this.#log.recordViolation(violation);
+    const history = run.judge();
     this.#hasPassed = this.#isWell;
     return {
       seed,
-      members: cluster.members.map(({ name }) => name),
+      members: target.members,
       durationMs: this.#log.nowMs(),
       faultsByKind: this.#faultsByKind,
       waitsMsByKind: this.#waitsMsByKind,
@@ -187,17 +186,18 @@ class ChaosRun {
     await this.#cluster.close({ keepsData: this.#options.keepsData || !this.#hasPassed });
   }
 
-  async #injectFaultsUntilDone(traffic: Traffic): Promise<void> {
+  async #injectFaultsUntilDone(run: ChaosRun): Promise<void> {
+    const { traffic } = run;
     const { seed, durationMs, rounds, signal, faults, conditions, isTimed } = this.#options;
     const possible = faults.filter((fault) => this.#isPossible(fault));
     if (possible.length === 0)
       throw new Error("Cannot strike: none of the faults is possible here");
     const deck = new Deck(seededRandom(seed), possible);
-    const scene = this.#createFaultContext(traffic);
-    await this.#waitForProgress(traffic, []);
+    const scene = this.#createFaultContext(run);
+    await run.waitForProgress(PROGRESS_LIMIT_MS);
     if (conditions && isTimed) {
       this.#options.progress.status("no fault");
-      for (const violation of await checkCalm(this.#cluster, traffic, signal))
+      for (const violation of await checkCalm(this.#cluster, traffic, this.#log.clock, signal))
         this.#log.recordViolation(violation);
       if (!this.#isWell) return;
     }
@@ -209,7 +209,7 @@ class ChaosRun {
         : deck.rounds >= rounds;
     do {
       await this.#options.etcdReport?.collectLogs(this.#cluster, { isLast: false });
-      await this.#injectAndHeal(deck.draw(), scene, traffic);
+      await this.#injectAndHeal(deck.draw(), scene, run);
       await scene.hold(...CALM_MS);
     } while (!isOver() && !signal.aborted && this.#isWell);
   }
@@ -230,19 +230,25 @@ class ChaosRun {
   async #injectAndHeal(
     struck: readonly ChaosFault[],
     scene: FaultContext,
-    traffic: Traffic,
+    run: ChaosRun,
   ): Promise<void> {
     const { progress } = this.#options;
     const names = struck.map(faultName).join(" + ");
+    const limits = struck.map(({ progressLimitMs = 0 }) => progressLimitMs);
     const fromMs = performance.now();
+    let healedMs = fromMs;
     progress.status(names);
-    await Promise.all(struck.map((fault) => this.#injectFault(fault, scene)));
-    const healedMs = performance.now();
-    progress.status(`${names}: is being healed`);
-    await this.#heal();
-    if (this.#isWell) await this.#waitForProgress(traffic, struck);
+    const inject = async (): Promise<void> => {
+      await Promise.all(struck.map((fault) => this.#injectFault(fault, scene)));
+      healedMs = performance.now();
+      progress.status(`${names}: is being healed`);
+    };
+    const tookMs = await run.injectAndHeal(inject, Math.max(PROGRESS_LIMIT_MS, ...limits));
+    if (tookMs === undefined) return;
+    for (const name of struck.map(faultName)) {
+      this.#waitsMsByKind[name] = Math.max(this.#waitsMsByKind[name] ?? 0, Math.round(tookMs));
+    }
     const toMs = performance.now();
-    this.#unsettled.push({ fromMs, toMs });
     const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
     const healing = `${seconds(healedMs - fromMs)}, well again after ${seconds(toMs - healedMs)}`;
     if (this.#isWell) progress.line(`${this.#faultCount} ${names}: ${healing}`);
@@ -273,46 +279,22 @@ class ChaosRun {
       member.heal();
       member.launch();
     }
-    await Promise.all(members.map((member) => this.#waitUntilReady(member)));
-    this.#log.add({ kind: "process", text: "healed" });
-  }
-
-  async #waitUntilReady(member: ChaosMember): Promise<void> {
-    try {
-      await member.ready();
-    } catch (error) {
-      this.#log.recordViolation({ guarantee: "progress-after-heal", text: errorText(error) });
-    }
-  }
-
-  /** Resolves when every member acknowledges writes again after these faults. */
-  async #waitForProgress(traffic: Traffic, faults: readonly ChaosFault[]): Promise<void> {
-    const limits = faults.map(({ progressLimitMs = PROGRESS_LIMIT_MS }) => progressLimitMs);
-    const limitMs = Math.max(PROGRESS_LIMIT_MS, ...limits);
-    const tookMs = await probeMembers(this.#cluster, traffic, limitMs);
-    if (tookMs === undefined) {
-      const text = `not every member acknowledged a write within ${limitMs} ms of a heal`;
-      this.#log.recordViolation({ guarantee: "progress-after-heal", text });
-      return;
-    }
-    for (const name of faults.map(faultName)) {
-      this.#waitsMsByKind[name] = Math.max(this.#waitsMsByKind[name] ?? 0, Math.round(tookMs));
-    }
+    await Promise.all(members.map((member) => member.ready()));
   }
 
   /**
    * Checks rule R3 of the file comment: the other members must acknowledge writes again in time.
    */
-  async #checkOutage(struck: ChaosMember, { recorder }: Traffic): Promise<void> {
+  async #checkOutage(struck: ChaosMember, { probes }: ChaosRun): Promise<void> {
     const cluster = this.#cluster;
     const electionMs = Math.max(
       ...cluster.members.map(({ flags }) =>
         Number(flags["election-timeout"] ?? DEFAULT_ELECTION_MS),
       ),
     );
-    const others = cluster.members.filter((member) => member !== struck);
-    const options = { cluster, recorder, leastMs: 2 * electionMs, limitMs: PROGRESS_LIMIT_MS };
-    const outageMs = Math.round(await measureOutage(others, options));
+    const others = cluster.members.filter((member) => member !== struck).map(({ name }) => name);
+    const options = { leastMs: 2 * electionMs, limitMs: PROGRESS_LIMIT_MS };
+    const outageMs = Math.round(await probes.measureOutage(others, options));
     const name = this.#striking;
     this.#outagesMsByKind[name] = Math.max(this.#outagesMsByKind[name] ?? 0, outageMs);
     const { isTimed, conditions } = this.#options;
@@ -325,44 +307,23 @@ class ChaosRun {
     this.#log.recordViolation({ guarantee: "progress-during-faults", text });
   }
 
-  /**
-   * Makes a last write, waits until all watches have seen it, and stops the clients. Then reads the
-   * members' final data.
-   */
-  async #finishTraffic(traffic: Traffic): Promise<readonly FinalState[]> {
-    const wasWell = this.#isWell;
-    for (const violation of await traffic.finish({ withinMs: END_LIMIT_MS })) {
-      this.#log.recordViolation(violation);
-    }
-    this.#log.say("clients have stopped");
-    if (!wasWell) return [];
-    try {
-      const { states, violations } = await readFinalStates(this.#cluster, traffic.newestRevision);
-      for (const violation of violations) this.#log.recordViolation(violation);
-      return states;
-    } catch (error) {
-      this.#log.recordViolation({ guarantee: "progress-after-heal", text: errorText(error) });
-      return [];
-    }
-  }
-
-  #createFaultContext(clients: Traffic): FaultContext {
+  #createFaultContext(run: ChaosRun): FaultContext {
     const random = seededRandom(this.#options.seed + 1);
     return {
       cluster: this.#cluster,
-      clients,
+      clients: run.traffic,
       random,
       hold: async (leastMs, mostMs) => {
         const ms = leastMs + randomBelow(random, mostMs - leastMs + 1);
-        await interruptibleWait(ms, this.#options.signal);
+        await sleep(this.#log.clock, ms, this.#options.signal);
       },
       everyMemberWrites: async () => {
-        const tookMs = await probeMembers(this.#cluster, clients, PROGRESS_LIMIT_MS);
+        const tookMs = await run.probes.measureRecovery(PROGRESS_LIMIT_MS);
         if (tookMs === undefined) {
           throw new Error(`not every member took a write within ${PROGRESS_LIMIT_MS} ms`);
         }
       },
-      othersWrite: (struck) => this.#checkOutage(struck, clients),
+      othersWrite: (struck) => this.#checkOutage(struck, run),
       note: (text, member) => {
         this.#log.add({ kind: "fault", text, ...(member && { who: member.name }) });
       },

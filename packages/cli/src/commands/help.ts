@@ -74,6 +74,7 @@ Manage container images:
 
 Use the store directly:
   kv                  put, get, watch and more, with etcdctl's commands
+  chaos               kill, pause and cut off leaders, and check the store and your program
 
 Set up your shell:
   completion          print a script that completes commands and flags: bash, zsh or fish

@@ -11,6 +11,7 @@ const TITLES: ReadonlyMap<string, string | false> = new Map(
     "backup restore-volumes": "Restoring",
     "backup save": "Saving the cluster",
     "backup save-cluster": "Saving the cluster",
+    chaos: false,
     completion: false,
     cp: "Copying",
     delete: "Deleting",

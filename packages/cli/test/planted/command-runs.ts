@@ -146,6 +146,7 @@ export const NOT_RUN: Readonly<Record<string, string>> = {
   "It answers a program in JSON-RPC; test/kubernetes/mcp.test.ts looks for secrets there": "mcp",
   "It prints only numbers, addresses and its own arguments":
     "kv compaction, kv lease, kv endpoint health, kv endpoint hashkv, kv status, kv member add, kv member remove, kv member update, kv member promote, kv alarm, kv downgrade, kv defrag, kv move-leader, kv auth, kv user passwd, kv check, kv migrate, kv follow, kv make-mirror",
+  "It starts a store of its own, and prints only the keys of its own clients": "chaos",
   "It prints keys through the printer of kv get": "kv lock, kv elect",
   "It prints its own arguments through the code of create configmap":
     "create deployment, create job, create cronjob, create service, create ingress, create namespace, create serviceaccount, create quota, create poddisruptionbudget, create priorityclass, create role, create rolebinding, create clusterrole, create clusterrolebinding, create secret tls, create secret docker-registry",

@@ -1,6 +1,6 @@
 /** Connects to a store over the network, with optional TLS and authentication. */
 import { checkOptions, errorText, type OptionNames, seededRandom } from "@sagong/base";
-import { randomSeed, realClock } from "@sagong/base/real";
+import { callerGlobal, randomSeed, realClock } from "@sagong/base/real";
 import { readAsciiFile } from "@sagong/base/text-file";
 import { createEtcdClient, type EtcdClientOptions } from "../client/index.ts";
 import { createStoreClient } from "./create-store-client.ts";
@@ -10,7 +10,8 @@ import type { StoreClient } from "./store-client.ts";
 export interface ConnectStoreOptions {
   /**
    * Client URLs of the members: `http://127.0.0.1:2379` or `127.0.0.1:2379`. If one cannot be
-   * reached, the next is used. Default: `http://127.0.0.1:2379`.
+   * reached, the next is used. Default: the variable `SAGONG_ENDPOINTS`, which `sagong chaos`
+   * sets, or else `http://127.0.0.1:2379`.
    */
   readonly endpoints?: string | readonly string[] | undefined;
   /**
@@ -41,7 +42,8 @@ const PATIENCE = { connectMs: 3_000, silenceMs: 5_500, answerMs: 2_000 };
  */
 export function connectStore(options: ConnectStoreOptions = {}): StoreClient {
   checkOptions("connectStore()", options, OPTIONS);
-  const { endpoints = DEFAULT_ENDPOINT, tls, user } = options;
+  const { env } = callerGlobal().process;
+  const { endpoints = env["SAGONG_ENDPOINTS"] || DEFAULT_ENDPOINT, tls, user } = options;
   if (tls) checkOptions("connectStore(): tls", tls, TLS_OPTIONS);
   const list = typeof endpoints === "string" ? endpoints.split(",") : endpoints;
   const clock = realClock();

@@ -120,8 +120,15 @@ describe("checkHistory() on a shared store", () => {
       { kind: "put", kv: second },
     ];
     const watch = {
-      ...{ client: "observer", member: "m1", key: "\0", rangeEnd: "\0", startRevision: 1 },
-      ...{ prevKv: false, progressNotify: false, fragment: false, filters: [] },
+      client: "observer",
+      member: "m1",
+      key: "\0",
+      rangeEnd: "\0",
+      startRevision: 1,
+      prevKv: false,
+      progressNotify: false,
+      fragment: false,
+      filters: [],
       createdMs: 0,
       reachedEnd: true,
       responses: [

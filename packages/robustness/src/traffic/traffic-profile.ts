@@ -63,7 +63,7 @@ const EVEN: KvWeights = {
   "txn-old-read": 2,
 };
 
-const STEADY: TrafficProfile = {
+export const STEADY: TrafficProfile = {
   name: "steady",
   kvClients: 5,
   failoverClients: 1,

@@ -2,6 +2,7 @@
  * Starts the members of a store as processes on loopback, with a relay between them. The guard of
  * their folder kills them when this process ends, however it ends.
  */
+import { addAbortListener } from "node:events";
 import { join } from "node:path";
 import { type Clock, errorText, sleep } from "@sagong/base";
 import { callerGlobal, freePorts, IS_WINDOWS, realClock } from "@sagong/base/real";
@@ -39,12 +40,17 @@ export async function startStores(settings: StoresSettings = {}): Promise<Stores
   return stores;
 }
 
-export async function openStores(settings: StoresSettings, env: Environment): Promise<LocalStores> {
+/** `signal` interrupts the start. */
+export async function openStores(
+  settings: StoresSettings,
+  env: Environment,
+  signal?: AbortSignal,
+): Promise<LocalStores> {
   checkSettings(settings);
   for (let attempt = 1; ; attempt++) {
     const stores = new LocalStores(settings);
     try {
-      await stores.start(await openSelfCleaningFolder(env), env);
+      await stores.start(await openSelfCleaningFolder(env), env, signal);
       return stores;
     } catch (error) {
       await stores.stop();
@@ -77,7 +83,7 @@ export class LocalStores implements Stores {
     return this.#network;
   }
 
-  async start(folder: SelfCleaningFolder, env: Environment): Promise<void> {
+  async start(folder: SelfCleaningFolder, env: Environment, signal?: AbortSignal): Promise<void> {
     this.defer(() => folder.remove());
     const { members = 3, electionTimeoutMs = ELECTION_TIMEOUT_MS, program } = this.#settings;
     const command = program === undefined ? ownCommand() : [program].flat();
@@ -114,6 +120,8 @@ export class LocalStores implements Stores {
     this.endpoints = this.members.map(({ endpoint }) => endpoint);
     this.defer(() => Promise.all(this.members.map((member) => member.close())));
     this.defer(() => Promise.all([...this.#clients].map((client) => client.close())));
+    signal?.throwIfAborted();
+    using _interruption = signal && addAbortListener(signal, () => void this.stop());
     await this.heal();
     if (members > 1 && (await network.listCallers()).length < members) {
       throw new StoresError(
