@@ -152,7 +152,7 @@ function createTraffic(members: readonly StoreProcess[]): Traffic {
   const profile = {
     ...plain,
     kvClients: CLIENTS,
-    failoverClients: 3,
+    services: ["writer", "watch", "cache"] as const,
     keys: KEYS,
     thinkMs: THINK_MS,
   };

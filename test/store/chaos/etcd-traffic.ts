@@ -9,6 +9,7 @@ export function adaptToEtcd(profile: TrafficProfile): TrafficProfile {
     ...profile,
     leaseClients: 0,
     lockClients: 0,
+    services: [],
     unusualClients: 0,
     // The filter discards most transactions. Each deletion without an answer can double the
     // validator's work.

@@ -12,7 +12,7 @@ import { checkHashes } from "../check/compare-members.ts";
 import { leaseBounds } from "../check/lease-bounds.ts";
 import { hasWritten } from "../check/store-sequence.ts";
 import type { History } from "../history/history.ts";
-import { STEADY, type TrafficProfile } from "../traffic/traffic-profile.ts";
+import { SERVICES, STEADY, type TrafficProfile } from "../traffic/traffic-profile.ts";
 import type { TrafficFilter } from "../traffic/traffic-run.ts";
 import { Traffic, type TrafficOptions } from "../traffic/traffic.ts";
 import type { ChaosTarget } from "./chaos-target.ts";
@@ -39,7 +39,7 @@ export function chaosProfile(memberCount: number, operationsPerSecond: number): 
     ...STEADY,
     name: "chaos",
     kvClients,
-    failoverClients: memberCount,
+    services: SERVICES,
     thinkMs: (1000 * kvClients) / operationsPerSecond,
     watchClients: 2 * memberCount,
     leaseClients: memberCount,

@@ -75,7 +75,7 @@ export class LeaderChaos {
     const profile = {
       ...chaosProfile(this.#names.length, OPERATIONS_PER_SECOND),
       // Each operation names its member. Leases would delay the end until they have expired.
-      failoverClients: 0,
+      services: [],
       leaseClients: 0,
       lockClients: 0,
       unusualClients: 0,

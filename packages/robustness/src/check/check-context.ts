@@ -3,6 +3,7 @@
  * disables some checks.
  */
 import type { KvPair } from "../history/history.ts";
+import type { SteadyTime } from "./client/steady-times.ts";
 import type { LeaseBounds } from "./lease-bounds.ts";
 import type { StoreEvent } from "./model/versioned-store.ts";
 
@@ -29,6 +30,8 @@ export interface CheckContext {
   readonly isShared?: boolean;
   /** If omitted, neither lease lifetimes nor locks are checked. */
   readonly leaseBounds?: LeaseBounds;
+  /** If omitted, the time limits of the shipped client are not checked. */
+  readonly steady?: readonly SteadyTime[];
   /**
    * Members whose disks have lost or changed synced data. These members may return older data than
    * they did before.

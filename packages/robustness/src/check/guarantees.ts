@@ -29,6 +29,16 @@ export const GUARANTEES = {
   "lease-stays-gone": "A lease that was said to be gone takes no key and no renewal.",
   "lease-time-to-live": "TimeToLive reports at most the TTL and what a new leader adds.",
   "lock-exclusive": "A lock on a lease is never held twice within the life of that lease.",
+  // The shipped client
+  "client-watch-exact": "A watch yields each event once and in order, across failovers.",
+  "client-goes-on": "Watches, mirrors and waiters leave a bad member in time, or fail.",
+  "client-never-back": "A cache or a mirror never takes a key back to an older state.",
+  "client-copy-true": "A mirror equals the store at its revision.",
+  "client-says-stale": "A mirror that is out of date says so.",
+  "client-comes-back": "Registrations, leaderships and mirrors come back after a loss.",
+  "client-lost-in-time": "A holder learns of its loss as soon as it can know.",
+  "client-verdict-true": "A write happened or did not happen, as its result or error says.",
+  "client-no-lost-update": "No update of transact() is lost.",
   // Members
   "members-equal-hash": "Members that are at one revision have one HashKV.",
   "members-equal": "Members that have applied the same index hold the same bytes.",

@@ -10,7 +10,6 @@ import type {
 } from "../history/history.ts";
 import { leaseBounds, type LeaseBounds } from "./lease-bounds.ts";
 import { checkLeases } from "./leases.ts";
-import { checkLocks } from "./locks.ts";
 import { sequenceOf } from "./store-sequence.ts";
 
 // In these tests, one moment equals one millisecond. All leases have a TTL of 1,000 ms.
@@ -252,77 +251,5 @@ describe("checkLeases() on TimeToLive responses and lease lists", () => {
 describe("leaseBounds()", () => {
   it("grows with the election timeout", () => {
     expect(leaseBounds({ electionMs: 1_000 })).toMatchObject({ outliveMs: 3_500, delayMs: 7_000 });
-  });
-});
-
-describe("checkLocks()", () => {
-  const take = (client: string, at: number, [id, revision]: readonly [string, number]): Operation =>
-    operation(
-      client,
-      [at - 1, at],
-      [
-        {
-          kind: "txn",
-          compares: [{ key: "lock", target: "create", result: "=", operand: 0 }],
-          success: [put("lock", `${client}@${at}`, id)],
-          failure: [],
-        },
-        { kind: "txn", revision, succeeded: true, answers: [done(revision)] },
-      ],
-    );
-  const countViolations = (
-    operations: readonly Operation[],
-    leases: readonly LeaseRecord[],
-  ): number => checkLocks({ operations, leases, watches: [] }, BOUNDS).length;
-  const second = lease("8", { grantCalledMs: 400, grantedMs: 410 });
-
-  it("detects a second holder while the first holder's lease is alive", () => {
-    const both = [take("x", 50, ["7", 2]), take("y", 500, ["8", 4])];
-    expect(countViolations(both, [lease("7"), second])).toBe(1);
-    expect(
-      countViolations([take("x", 50, ["7", 2]), take("y", 1_001, ["8", 4])], [lease("7"), second]),
-    ).toBe(0);
-  });
-
-  it("counts a lock as held for longer after a timely renewal, but not after a late renewal", () => {
-    const both = [take("x", 50, ["7", 2]), take("y", 1_300, ["8", 4])];
-    const late = lease("8", { grantCalledMs: 1_200, grantedMs: 1_210 });
-    expect(countViolations(both, [lease("7", { renewals: [renewal(500, 900)] }), late])).toBe(1);
-    expect(countViolations(both, [lease("7", { renewals: [renewal(500, 1_100)] }), late])).toBe(0);
-  });
-
-  it("allows the next holder once the first holder releases the key or the lease", () => {
-    const both = [take("x", 50, ["7", 2]), take("y", 500, ["8", 4])];
-    const release = operation(
-      "x",
-      [300, undefined],
-      [
-        {
-          kind: "txn",
-          compares: [{ key: "lock", target: "create", result: "=", operand: 2 }],
-          success: [{ kind: "delete", key: "lock" }],
-          failure: [],
-        },
-        { kind: "unknown", error: "lost" },
-      ],
-    );
-    expect(countViolations([...both, release], [lease("7"), second])).toBe(0);
-    const revoked = lease("7", { revoke: { calledMs: 300, answeredMs: undefined } });
-    expect(countViolations(both, [revoked, second])).toBe(0);
-  });
-
-  it("ignores deletions of other holders' keys, and skips ambiguous deletions", () => {
-    const both = [take("x", 50, ["7", 2]), take("y", 500, ["8", 4])];
-    const deletion = (request: KvRequest): Operation =>
-      operation("z", [300, undefined], [request, { kind: "unknown", error: "lost" }]);
-    const guarded = deletion({
-      kind: "txn",
-      compares: [{ key: "lock", target: "create", result: "=", operand: 1 }],
-      success: [{ kind: "delete", key: "lock" }],
-      failure: [],
-    });
-    const all = deletion({ kind: "delete", key: "\0", rangeEnd: "\0" });
-    expect(countViolations([...both, guarded], [lease("7"), second])).toBe(1);
-    expect(countViolations([...both, all], [lease("7"), second])).toBe(0);
   });
 });

@@ -267,7 +267,7 @@ function existenceAnswersOf({
 
 // ── Known facts and their times ─────────────────────────────────────────────────────────────────
 
-class LeaseObservations {
+export class LeaseObservations {
   /** For each revision, the first moment at which anyone knew of that revision or a later one. */
   readonly #seenMs: number[];
   /** For each revision, the linearizable read or write at that revision that was called last. */

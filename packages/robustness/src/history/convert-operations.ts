@@ -137,6 +137,60 @@ function toRequestOp(step: TxnStep): RequestOp {
   }
 }
 
+export function fromRange(request: RangeRequest): RangeOp {
+  const { revision, limit, serializable, keysOnly, countOnly } = request;
+  return { kind: "range", ...keysOf(request), revision, limit, serializable, keysOnly, countOnly };
+}
+
+export function fromPut({ key, value, lease, ignoreLease, prevKv }: PutRequest): PutOp {
+  const put = { key: decodeUtf8(key), value: decodeUtf8(value), ignoreLease, prevKv };
+  return { kind: "put", ...put, ...(lease !== 0n && { lease: lease.toString() }) };
+}
+
+export function fromDelete(request: DeleteRangeRequest): DeleteOp {
+  return { kind: "delete", ...keysOf(request), prevKv: request.prevKv };
+}
+
+export function fromTxn({ compare, success, failure }: TxnRequest): TxnOp {
+  const compares = compare.map(fromCompare);
+  return { kind: "txn", compares, success: success.map(fromStep), failure: failure.map(fromStep) };
+}
+
+const TARGETS = { modRevision: "mod", createRevision: "create", version: "version" } as const;
+
+function fromCompare(compare: Compare): TxnCompare {
+  const { targetUnion: operand } = compare;
+  const result = (["=", "!=", "<", ">"] as const).find((sign) => RESULTS[sign] === compare.result);
+  if (!result || !operand || operand.kind === "lease")
+    throw new TypeError(`Cannot record the comparison of ${decodeUtf8(compare.key)}`);
+  const common = { ...keysOf(compare), result };
+  return operand.kind === "value"
+    ? { ...common, target: "value", operand: decodeUtf8(operand.value) }
+    : { ...common, target: TARGETS[operand.kind], operand: operand.value };
+}
+
+function fromStep({ request }: RequestOp): TxnStep {
+  switch (request?.kind) {
+    case "requestRange":
+      return fromRange(request.value);
+    case "requestPut":
+      return fromPut(request.value);
+    case "requestDeleteRange":
+      return fromDelete(request.value);
+    case "requestTxn":
+      return fromTxn(request.value);
+    case undefined:
+      throw new TypeError("Cannot record an empty step of a transaction");
+  }
+}
+
+function keysOf({
+  key,
+  rangeEnd,
+}: Pick<Compare, "key" | "rangeEnd">): Pick<DeleteOp, "key" | "rangeEnd"> {
+  return { key: decodeUtf8(key), ...(rangeEnd.length > 0 && { rangeEnd: decodeUtf8(rangeEnd) }) };
+}
+
 // ── Answers ────────────────────────────────────────────────────────────────────────────────────
 
 export function rangeAnswer({ header, kvs, count, more }: RangeResponse): RangeAnswer {

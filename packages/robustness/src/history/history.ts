@@ -8,11 +8,13 @@
  * limits.
  * H2 written values are unique in a run, so that an event shows who wrote it.
  */
+import type { ServiceHistory } from "./service-history.ts";
 
 export interface History {
   readonly operations: readonly Operation[];
   readonly watches: readonly WatchRecord[];
   readonly leases: readonly LeaseRecord[];
+  readonly services?: ServiceHistory;
 }
 
 /** Placeholder for an operation's member when only the client knows which member it called. */

@@ -23,6 +23,7 @@ import type {
   WatchEvent,
   WatchRecord,
 } from "./history.ts";
+import type { ServiceHistory } from "./service-history.ts";
 import { SharedValues } from "./shared-values.ts";
 import { pairOf, revisionOf } from "./convert-operations.ts";
 
@@ -38,6 +39,7 @@ export interface CallOrigin {
 }
 
 export class HistoryRecorder {
+  readonly services: ServiceHistory = { writes: [], feeds: [], holds: [], kept: [] };
   readonly #nowMs: () => number;
   readonly #operations: PendingOperation[] = [];
   readonly #watches: RecordedWatch[] = [];
@@ -55,6 +57,7 @@ export class HistoryRecorder {
       operations: this.#operations.map((operation) => operation.record),
       watches: this.#watches.map((watch) => watch.record),
       leases: this.#leases.map((lease) => lease.record),
+      services: this.services,
     };
   }
 
@@ -341,8 +344,8 @@ export class RecordedLease {
 
   /** Must be called when the revocation is sent. Call the returned function when it is acknowledged. */
   revoke(): () => void {
-    const calledMs = this.#nowMs();
-    this.#revoke = { calledMs, answeredMs: undefined };
+    this.#revoke ??= { calledMs: this.#nowMs(), answeredMs: undefined };
+    const { calledMs } = this.#revoke;
     return () => {
       this.#revoke = { calledMs, answeredMs: this.#nowMs() };
     };

@@ -1,5 +1,6 @@
 /** All mutants, in the order of the reports. */
 import { AUTH_MUTANTS } from "./auth-mutants.ts";
+import { CLIENT_MUTANTS } from "./client-mutants.ts";
 import { CONDITION_MUTANTS } from "./condition-mutants.ts";
 import { DEPLOY_MUTANTS } from "./deploy-mutants.ts";
 import { ETCD_MUTANTS } from "./etcd-mutants.ts";
@@ -28,6 +29,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...STATE_MUTANTS,
   ...WATCH_MUTANTS,
   ...LEASE_MUTANTS,
+  ...CLIENT_MUTANTS,
   ...AUTH_MUTANTS,
   ...ROLLOUT_MUTANTS,
   ...WORKLOAD_MUTANTS,

@@ -45,7 +45,7 @@ export const SHORT_LOG: MemberFlags = { snapshotCount: 20, snapshotCatchUpEntrie
 export const CONTENDED: TrafficProfile = {
   name: "contended, and nothing else",
   kvClients: 8,
-  failoverClients: 0,
+  services: [],
   thinkMs: 100,
   keys: 2,
   weights: {

@@ -8,7 +8,7 @@
  * N1 messages enter a node only through the gate of its process.
  * N2 a side that has closed receives nothing more from the other one.
  */
-import { RpcError, StatusCode } from "@sagong/rpc";
+import { NO_CONNECTION, RpcError, StatusCode } from "@sagong/rpc";
 import type { World } from "../world/world.ts";
 import type { Link } from "./link.ts";
 import type { Host, NetworkNode, Port } from "./network-node.ts";
@@ -16,6 +16,8 @@ import type { Flow } from "./uplink.ts";
 
 /** The keepalive of our channel: it sends a PING after 10 s of silence, and gives up 5 s later. */
 const SILENCE_MS = 15_000;
+/** The words of our channel. They tell a client that nothing was sent. */
+const REFUSED = `${NO_CONNECTION}. Last error: connect ECONNREFUSED`;
 
 /** An object that ends with its connection. */
 export interface ConnectionResource {
@@ -224,7 +226,9 @@ export class Connection {
    * gone.
    */
   #refuse(): void {
-    const reason = this.#host ? "the connection was reset" : "the connection was refused";
+    const reason = this.#host ? "the connection was reset" : REFUSED;
+    // A listener that starts later must not accept the rest of a refused connection.
+    this.#isClosedAtServer = true;
     this.#transmit(this.back, 0, () => this.#runOnClient(() => this.#breakAtClient(reason)));
   }
 

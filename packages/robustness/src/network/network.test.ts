@@ -103,7 +103,7 @@ describe("Network", () => {
     ground.network.detachProcess("server", { hasPower: true });
     const refused = ground.put();
     await ground.run(100);
-    await expect(refused).rejects.toThrow("refused");
+    await expect(refused).rejects.toThrow("ECONNREFUSED");
     ground.network.detachProcess("server", { hasPower: false });
     const waits = ground.put(1_000);
     await ground.run(2_000);

@@ -27,6 +27,7 @@ import type { HistoryRecorder } from "../history/recording.ts";
 import type { Cluster } from "../member/cluster.ts";
 import type { Machine } from "../member/machine.ts";
 import type { MemberHealth } from "./member-health.ts";
+import type { ClusterLook } from "./steady-tracker.ts";
 
 const ELECTION_TIMEOUTS = 3;
 /** Check interval. No fault is shorter than this. */
@@ -48,6 +49,7 @@ export interface ProgressCheckerOptions {
   /** The time that the conditions add to an answer of this majority. */
   readonly delayMsOf: (majority: readonly Machine[]) => number;
   readonly onViolation: (violation: Violation) => void;
+  readonly onLook: (look: ClusterLook) => void;
 }
 
 /** The requests to one member. */
@@ -105,6 +107,8 @@ export class ProgressChecker {
     this.#recordLeaderFaults();
     const before = this.#healthySinceMs;
     const majorities = health.majorities();
+    const mayBeFull = nowMs < this.#mayBeFullUntilMs;
+    this.#options.onLook({ troubles: this.#troubles, majorities, mayBeFull });
     const isVerifying = (member: Machine): boolean =>
       member.waitsForSlowJob && this.#needsSnapshot(member); // Exception E5 of the file comment.
     this.#healthySinceMs = new Map(

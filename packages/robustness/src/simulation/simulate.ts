@@ -12,6 +12,7 @@
 import { assert, errorText, type Random } from "@sagong/base";
 import type { FinalState } from "../check/check-context.ts";
 import { checkHistory } from "../check/check-history.ts";
+import type { SteadyTime } from "../check/client/steady-times.ts";
 import { checkHashes } from "../check/compare-members.ts";
 import { checkNoFailures } from "../check/no-failures.ts";
 import { RaftInvariants } from "../check/raft-invariants.ts";
@@ -41,6 +42,7 @@ import { MemberMonitor } from "./member-monitor.ts";
 import { MemberRestarter } from "./member-restarter.ts";
 import { ProgressChecker } from "./progress-checker.ts";
 import type { RunConditions, SimulateOptions, SimulationResult } from "./simulation.ts";
+import { SteadyTracker } from "./steady-tracker.ts";
 
 /** Most of this time is quiet: see traffic/busy-periods.ts. */
 const SAFETY_MS = 240_000;
@@ -104,6 +106,7 @@ class SimulationRun {
   readonly #violations: Violation[] = [];
   readonly #unsettled = new LeaderlessTimes();
   #finalStates: readonly FinalState[] = [];
+  #steady: readonly SteadyTime[] = [];
   #schedule: readonly ScheduledFault[] = [];
   #traffic: Traffic | undefined;
   #injector: FaultInjector | undefined;
@@ -218,7 +221,10 @@ class SimulationRun {
     return this.#conditions ? writeMs(this.#conditions, this.#cluster.members.length - 1) : 0;
   }
 
-  #checkProgress({ recorder }: Traffic, injector: FaultInjector): ProgressChecker {
+  #checkProgress(
+    { recorder, clientNames: clients }: Traffic,
+    injector: FaultInjector,
+  ): ProgressChecker {
     const cluster = this.#cluster;
     const health = new MemberHealth(cluster, (member) => injector.standingOf(member) === "damaged");
     const onViolation = (violation: Violation): void => void this.#recordViolation(violation);
@@ -228,7 +234,17 @@ class SimulationRun {
     const delayMsOf = (majority: readonly Machine[]): number =>
       PROGRESS_WRITES * this.#writeMs +
       Math.max(...majority.map((member) => catchUp?.transferMsOf(member) ?? 0));
-    const checker = new ProgressChecker({ cluster, health, recorder, delayMsOf, onViolation });
+    const steady = new SteadyTracker({ cluster, health, clients, delayMsOf });
+    this.#steady = steady.times;
+    const onLook = steady.look.bind(steady);
+    const checker = new ProgressChecker({
+      cluster,
+      health,
+      recorder,
+      delayMsOf,
+      onViolation,
+      onLook,
+    });
     checker.start();
     return checker;
   }
@@ -271,6 +287,7 @@ class SimulationRun {
     const context = {
       finalStates: this.#finalStates,
       leaseBounds: this.#unsettled.leaseBounds(this.#writeMs),
+      steady: this.#steady,
       damagedMembers: this.#cluster.members
         .filter((member) => injector.standingOf(member) === "damaged")
         .map(({ name }) => name),

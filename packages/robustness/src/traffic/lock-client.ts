@@ -1,113 +1,141 @@
 /**
- * Clients that take a lock, like etcd's concurrency package and npm's etcd3. A client grants a
- * lease. It then writes the lock key with that lease, in a transaction that requires the key to be
- * absent (create revision 0). The holder renews the lease, and guards its writes with a transaction
- * that compares the lock's create revision. It releases the lock by deleting the key, revoking the
- * lease, or dying.
+ * Programs that compete for a lock and a leadership, or hold a lease, with the shipped client. A
+ * holder makes guarded writes. It then releases what it holds, dies, or is ousted: its key is
+ * deleted or its lease is revoked, as an operator would do it.
  */
-import type { KvResponse } from "../history/history.ts";
-import { randomBetween, oneOf, pickWeighted } from "./random-choices.ts";
-import { OwnedLease } from "./lease-calls.ts";
+import { assertDefined, errorText } from "@sagong/base";
+import { isEtcdError } from "@sagong/kv/client";
+import type { Held, StoreClient } from "@sagong/kv/public-client";
+import type { Hold, Kept } from "../history/service-history.ts";
+import { pickWeighted, randomBetween, randomChance, randomPauseMs } from "./random-choices.ts";
+import { ShippedClient, throwIfBug, unlessFailed } from "./shipped-client.ts";
 import { TrafficClient } from "./traffic-client.ts";
 import type { TrafficRun } from "./traffic-run.ts";
 
-/** The prefix of the locks' keys. Nobody else uses it. The protected keys begin with `locked/`. */
-const LOCK_PREFIX = "lock/";
-const GUARDED_PREFIX = "locked/";
-const LOCKS = ["a", "b"] as const;
-const TTL_SECONDS: readonly [number, number] = [2, 4];
-/** Pause between two attempts to get the lock. */
-const RETRY_MS: readonly [number, number] = [300, 1_500];
-const TRIES_MAX = 10;
-/** Number of writes under one lock, and the pause between them. */
-const WRITES: readonly [number, number] = [1, 6];
+const TTL_SECONDS: readonly [number, number] = [2, 8];
+/** Number of writes of one holder, and the mean pause between them. */
+const WRITES: readonly [number, number] = [1, 4];
 const WRITE_PAUSE_MS = 500;
 const PAUSE_MS = 1_000;
+/** Time that an ousted holder goes on. It is longer than the client may need to notice. */
+const OUSTED_MS = 6_000;
+/** Mean time until the leader of `lead()` is ousted. */
+const TERM_MS = 6_000;
+const WAIT_MS = 20_000;
 
-interface HeldLock {
-  readonly key: string;
-  readonly name: string;
-  readonly createRevision: number;
-}
+type Holding = Pick<Held, "lost" | "isHeld" | typeof Symbol.asyncDispose>;
 
 export async function runLockClient(
   run: TrafficRun,
   { name }: { readonly name: string },
 ): Promise<void> {
   const client = new TrafficClient(name, run);
+  let shipped = new ShippedClient(client);
   while (!run.isStopping) {
-    const lease = new OwnedLease(client, { ttlSeconds: randomBetween(client.random, TTL_SECONDS) });
-    if (await lease.grant()) await competeForLock(client, lease);
+    if ((await holdOnce(client, shipped)) === "died") {
+      await shipped.store.close();
+      shipped = new ShippedClient(client);
+    }
     await client.pauseBetweenActions(PAUSE_MS);
   }
-  await client.close();
+  await shipped.store.close();
 }
 
-async function competeForLock(client: TrafficClient, lease: OwnedLease): Promise<void> {
-  const { run, random } = client;
-  const name = oneOf(random, LOCKS);
-  for (let i = 0; i < TRIES_MAX && !run.isStopping; i++) {
-    const taken = await tryLock(client, lease, name);
-    if (taken === "unknown") return await lease.revoke();
-    if (taken !== "held by another") return await holdLock(client, lease, taken);
-    if ((await lease.renew()) === "gone") return;
-    await run.sleep(randomBetween(random, RETRY_MS));
+/** Leads an election without rivals, until the run stops. */
+export async function keepLeading(client: TrafficClient, shipped: ShippedClient): Promise<void> {
+  const { run, name } = client;
+  const kind = "leadership";
+  const ttl = randomBetween(client.random, TTL_SECONDS);
+  const key = `held/${name}/${run.nowMs}`;
+  const kept: Kept = { client: name, kind, key, ttlMs: ttl * 1_000, endedMs: Infinity };
+  run.recorder.services.kept.push(kept);
+  const work = async (held: Holding): Promise<void> => {
+    const hold = recordHold(client, shipped, { kind, name: key, held });
+    const isOver = (): boolean => held.lost.aborted || run.isStopping;
+    while (!isOver()) {
+      await run.waitUntil(isOver, randomPauseMs(client.random, TERM_MS));
+      if (!isOver() && run.quietMs === 0) await oust(client, shipped, hold);
+    }
+  };
+  try {
+    await shipped.store.election(key).lead(run.uniqueValue(name), work, { ttl });
+  } catch (error) {
+    throwIfBug(error);
+    if (!isEtcdError(error, "noSpace")) kept.error = errorText(error);
   }
-  await lease.revoke();
+  kept.endedMs = run.nowMs;
+  await client.pause(PAUSE_MS);
 }
 
-async function tryLock(
+/** Deletes the key or revokes its lease, behind the back of its owner. */
+export async function oust(
   client: TrafficClient,
-  { id, record }: OwnedLease,
-  name: string,
-): Promise<HeldLock | "held by another" | "unknown"> {
-  const key = `${LOCK_PREFIX}${name}`;
-  const value = client.run.uniqueValue(client.name);
-  const outcome = await client.perform({
-    kind: "txn",
-    compares: [{ key, target: "create", result: "=", operand: 0 }],
-    success: [{ kind: "put", key, value, lease: id.toString() }],
-    failure: [{ kind: "range", key }],
-  });
-  if (outcome.kind !== "answered") return "unknown";
-  // The request was a transaction, so the response is one, too.
-  const response = outcome.response as Extract<KvResponse, { kind: "txn" }>;
-  if (!response.succeeded) return "held by another";
-  record.recordAttachedKey(key);
-  return { key, name, createRevision: response.revision };
+  { store, etcd }: ShippedClient,
+  hold: Pick<Hold, "key" | "lease"> & Partial<Pick<Hold, "kind" | "oustedMs">>,
+): Promise<void> {
+  hold.oustedMs = Math.min(hold.oustedMs ?? Infinity, client.run.nowMs);
+  const options = { timeoutMs: client.timeoutMs() };
+  const deletes = hold.kind !== "lease" && randomChance(client.random, 0.6);
+  if (deletes) await unlessFailed(store.delete(hold.key, options));
+  else await unlessFailed(etcd.leaseRevoke(BigInt(hold.lease), options));
 }
 
-async function holdLock(client: TrafficClient, lease: OwnedLease, lock: HeldLock): Promise<void> {
-  const { random, run, name } = client;
-  const mine = {
-    key: lock.key,
-    target: "create",
-    result: "=",
-    operand: lock.createRevision,
-  } as const;
-  for (let writes = randomBetween(random, WRITES); writes > 0 && !run.isStopping; writes--) {
-    if ((await lease.renew()) === "gone") return;
-    const key = `${GUARDED_PREFIX}${lock.name}`;
-    const outcome = await client.perform({
-      kind: "txn",
-      compares: [mine],
-      success: [{ kind: "put", key, value: run.uniqueValue(name) }],
-      failure: [{ kind: "range", key: lock.key }],
-    });
-    const isLost =
-      outcome.kind === "answered" && "succeeded" in outcome.response && !outcome.response.succeeded;
-    if (isLost) return;
+async function holdOnce(client: TrafficClient, shipped: ShippedClient): Promise<"died" | "lives"> {
+  const { run, random } = client;
+  const { store } = shipped;
+  const kind = pickWeighted(random, { lock: 5, leadership: 3, lease: 1 });
+  const name = `held/${kind}`;
+  const earlier = shipped.leased;
+  const held = await unlessFailed(acquire(client, store, { kind, name }));
+  if (shipped.leased === earlier) return "lives";
+  const hold = recordHold(client, shipped, { kind, name, held });
+  if (!held) return "lives";
+  const isOver = (): boolean => held.lost.aborted || run.isStopping;
+  for (let writes = randomBetween(random, WRITES); writes > 0 && !isOver(); writes--) {
+    const put = { put: `guarded/${kind}`, value: run.uniqueValue(client.name) };
+    const options = { timeoutMs: client.timeoutMs() };
+    await unlessFailed(store.txn({ if: [held.isHeld], do: [put] }, options));
     await client.pause(WRITE_PAUSE_MS);
   }
-  switch (pickWeighted(random, { delete: 5, revoke: 3, die: 2 })) {
-    case "delete": {
-      const success = [{ kind: "delete", key: lock.key }] as const;
-      await client.perform({ kind: "txn", compares: [mine], success, failure: [] });
-      return await lease.revoke();
-    }
-    case "revoke":
-      return await lease.revoke();
-    case "die":
-      return;
+  const end = isOver() ? "release" : pickWeighted(random, { release: 6, die: 1, oust: 3 });
+  if (end === "die") return "died";
+  if (end === "oust") {
+    await oust(client, shipped, hold);
+    await run.waitUntil(isOver, OUSTED_MS);
   }
+  await unlessFailed(Promise.resolve(held[Symbol.asyncDispose]()));
+  return "lives";
+}
+
+/** Must be called when the call has settled. */
+function recordHold(
+  { run, name: client }: TrafficClient,
+  shipped: ShippedClient,
+  { kind, name, held }: Pick<Hold, "kind" | "name"> & { readonly held: Holding | undefined },
+): Hold {
+  const leased = assertDefined(shipped.leased, "the client has sent its key");
+  const times = { settledMs: run.nowMs, oustedMs: Infinity, lostMs: Infinity };
+  const hold: Hold = { client, kind, name, isGranted: held !== undefined, ...leased, ...times };
+  run.recorder.services.holds.push(hold);
+  const noteLoss = (): void => void (hold.lostMs = run.nowMs);
+  if (held?.lost.aborted) noteLoss();
+  held?.lost.addEventListener("abort", noteLoss);
+  return hold;
+}
+
+async function acquire(
+  { run, random, name: client }: TrafficClient,
+  store: StoreClient,
+  { kind, name }: Pick<Hold, "kind" | "name">,
+): Promise<Holding> {
+  const ttl = randomBetween(random, TTL_SECONDS);
+  const options = { lease: ttl, timeoutMs: Math.min(WAIT_MS, run.waitMsMax) };
+  if (kind === "lock") return await store.lock(name, options);
+  const value = run.uniqueValue(client);
+  if (kind === "leadership") return await store.election(name).campaign(value, options);
+  const lease = await store.lease(ttl, { timeoutMs: options.timeoutMs });
+  const key = `${name}/${client}`;
+  await unlessFailed(store.put(key, value, { lease, timeoutMs: options.timeoutMs }));
+  const isHeld = [key, "createRevision", ">", 0] as const;
+  return { lost: lease.ended, isHeld, [Symbol.asyncDispose]: () => lease.revoke() };
 }

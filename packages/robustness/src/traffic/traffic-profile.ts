@@ -22,14 +22,22 @@ export type KvAction =
   | "compare-and-swap"
   | "txn-old-read";
 
+export const SERVICES = [
+  "writer",
+  "writer",
+  "watch",
+  "cache",
+  "mirror",
+  "registration",
+  "leader",
+] as const;
+export type Service = (typeof SERVICES)[number];
+
 export interface TrafficProfile {
   readonly name: string;
   readonly kvClients: number;
-  /**
-   * Number of key-value clients that use the store's own client with failover instead of a single
-   * channel.
-   */
-  readonly failoverClients: number;
+  /** The programs that use the shipped client, besides the lock clients. */
+  readonly services: readonly Service[];
   /** Mean pause of a client between two requests. */
   readonly thinkMs: number;
   readonly keys: number;
@@ -65,8 +73,8 @@ const EVEN: KvWeights = {
 
 export const STEADY: TrafficProfile = {
   name: "steady",
-  kvClients: 5,
-  failoverClients: 1,
+  kvClients: 4,
+  services: ["writer"],
   thinkMs: 500,
   keys: 10,
   weights: EVEN,
@@ -133,8 +141,8 @@ export function chooseProfile(random: Random): TrafficProfile {
     ...profile,
     keys: Math.max(1, Math.round((profile.keys * randomBetween(random, [50, 150])) / 100)),
     thinkMs: Math.round((profile.thinkMs * randomBetween(random, [80, 130])) / 100),
-    failoverClients: randomChance(random, 0.7) ? profile.failoverClients : 0,
     leaseSecondsMax: oneOf(random, LEASE_SECONDS_MAX),
     longKeyBytes: oneOf(random, LONG_KEY_BYTES),
+    services: SERVICES.filter(() => randomChance(random, 0.5)),
   };
 }

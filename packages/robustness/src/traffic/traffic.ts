@@ -18,6 +18,7 @@ import { dataSetWatch, runDataSetClient } from "./data-set-client.ts";
 import { runKvClient } from "./kv-client.ts";
 import { runLeaseClient } from "./lease-client.ts";
 import { runLockClient } from "./lock-client.ts";
+import { runServiceClient } from "./service-clients.ts";
 import { watchAllEvents } from "./watch-all-events.ts";
 import { chooseProfile, type TrafficProfile } from "./traffic-profile.ts";
 import { awaitNoLeases } from "./lease-calls.ts";
@@ -146,9 +147,12 @@ export class Traffic implements TrafficSurges {
     });
     repeatNumbered(profile.kvClients, (i) => {
       const name = `kv${i}`;
-      const failsOver = i <= profile.failoverClients;
-      this.#writers.run(name, () => runKvClient({ name, run, profile, failsOver }));
+      this.#writers.run(name, () => runKvClient({ name, run, profile }));
     });
+    for (const [i, service] of profile.services.entries()) {
+      const name = `${service}-service${i + 1}`;
+      this.#writers.run(name, () => runServiceClient(run, { name, service }));
+    }
     repeatNumbered(profile.leaseClients, (i) => {
       const name = `tenant${i}`;
       this.#writers.run(name, () => runLeaseClient(run, { name, profile }));

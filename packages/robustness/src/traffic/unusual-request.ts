@@ -106,13 +106,9 @@ class RequestGenerator {
     return rangeEnd === undefined ? { key } : { key, rangeEnd };
   }
 
-  /**
-   * Never compares for equality, because check/locks.ts would mistake such a transaction for a
-   * lock.
-   */
   #compare(): TxnCompare {
     const { random } = this.#material;
-    const result = oneOf(random, ["!=", "<", ">"] as const);
+    const result = oneOf(random, ["=", "!=", "<", ">"] as const);
     return { ...this.#range(), target: "version", result, operand: randomBetween(random, [0, 2]) };
   }
 }

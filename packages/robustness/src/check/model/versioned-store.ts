@@ -17,6 +17,11 @@ import { isInRange, type KeyRange } from "./key-range.ts";
 /** An event of a revision. `prevKv` is not used. */
 export type StoreEvent = WatchEvent;
 
+export interface RevisionEvent {
+  readonly revision: number;
+  readonly event: StoreEvent;
+}
+
 interface Version {
   readonly revision: number;
   /** Undefined if the key was deleted. */
@@ -67,6 +72,17 @@ export class VersionedStore {
   /** The events of a revision, in order; undefined for a gap or a revision that does not exist. */
   eventsOf(revision: number): readonly StoreEvent[] | undefined {
     return this.#events[revision - FIRST_REVISION - 1];
+  }
+
+  /** The events of the keys with `prefix` that follow the revision `after`, in order. */
+  eventsIn(prefix: string, after: number = FIRST_REVISION): readonly RevisionEvent[] {
+    const found: RevisionEvent[] = [];
+    for (let revision = after + 1; revision <= this.lastRevision; revision++) {
+      for (const event of this.eventsOf(revision) ?? []) {
+        if (keyOf(event).startsWith(prefix)) found.push({ revision, event });
+      }
+    }
+    return found;
   }
 
   get(key: string, revision: number): KvPair | undefined {

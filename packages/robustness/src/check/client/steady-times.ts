@@ -1,0 +1,20 @@
+/** The time limits of the shipped client. They hold while it can reach a working majority. */
+
+/** A period with a working majority, in which no trouble begins or ends. */
+export interface SteadyTime {
+  readonly fromMs: number;
+  toMs: number;
+  /** Time in which a client must have left a bad member: three election timeouts and a second. */
+  failoverMs: number;
+  /** Time that the client may need for one step at a good member. */
+  stepMs: number;
+}
+
+/** The time by which the client must have reacted to something of `sinceMs`; `Infinity` if there is none. */
+export function deadlineAfter(sinceMs: number, times: readonly SteadyTime[], graceMs = 0): number {
+  for (const { fromMs, toMs, failoverMs, stepMs } of times) {
+    const deadlineMs = Math.max(fromMs + failoverMs, sinceMs + stepMs) + graceMs;
+    if (deadlineMs <= toMs) return deadlineMs;
+  }
+  return Infinity;
+}
