@@ -36,6 +36,7 @@ export const JOURNEYS = [
   "test/console/time.test.ts",
   "test/kubernetes/single.test.ts",
   "test/kubernetes/helm-workloads.test.ts",
+  "test/store/chaos-verdicts.test.ts",
   "test/store/patroni.test.ts",
   "test/machines/shop.test.ts",
   "test/fuzz/fuzz.test.ts",

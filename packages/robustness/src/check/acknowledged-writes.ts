@@ -2,6 +2,7 @@
  * Durability: acknowledged writes stay.
  *
  * Verified, `no-acknowledged-write-lost`:
+ * - no write has taken the revision of another acknowledged write;
  * - a watch over all keys that delivered older and newer events also delivered the events of every
  *   acknowledged write, with its revision (watch/ checks that each watch delivers them);
  * - at the end every member holds exactly the pairs that follow from the events (`finalStates`),
@@ -18,20 +19,37 @@ import { describeEvents, describePair, isSameEvent, isSamePair } from "./model/c
 import { evaluate } from "./model/evaluate.ts";
 import { ALL_KEYS } from "./model/key-range.ts";
 import type { StoreEvent } from "./model/versioned-store.ts";
-import type { StoreSequence } from "./store-sequence.ts";
+import { hasWritten, type StoreSequence } from "./store-sequence.ts";
 import { rangeOfWatch } from "./watch/watch-batches.ts";
 
 const GUARANTEE = "no-acknowledged-write-lost";
 
 export function checkAcknowledgedWrites(
-  { watches }: Pick<History, "watches">,
+  { operations, watches }: Pick<History, "operations" | "watches">,
   sequence: StoreSequence,
   { finalStates = [] }: Pick<CheckContext, "finalStates"> = {},
 ): readonly Violation[] {
   return [
+    ...checkReplaced(operations, sequence),
     ...checkDelivered(watches, sequence),
     ...finalStates.flatMap((state) => checkFinalState(state, sequence)),
   ];
+}
+
+function checkReplaced(
+  operations: readonly Operation[],
+  { writers }: StoreSequence,
+): readonly Violation[] {
+  return operations.flatMap((operation) => {
+    const { outcome } = operation;
+    if (outcome.kind !== "answered" || !hasWritten(outcome.response)) return [];
+    const { revision } = outcome.response;
+    const other = writers.get(revision);
+    if (!other || other === operation) return [];
+    const both = [other, operation].map((one) => `\n    ${describeOperation(one)}`).join("");
+    const text = `Revision ${revision} was acknowledged twice, so one of these writes is lost:`;
+    return durabilityViolation(text + both, operation);
+  });
 }
 
 function checkDelivered(

@@ -55,6 +55,14 @@ describe("checkHistory()", () => {
     }
   });
 
+  it("reports a lost write when two writes were acknowledged with one revision", () => {
+    const history = written(
+      [1, 2, put("a", "1"), putAnswer(2)],
+      [3, 4, put("b", "2"), putAnswer(2)],
+    );
+    expect(names(checkHistory(history))).toContain("no-acknowledged-write-lost");
+  });
+
   it("detects an acknowledged write that a watch of all keys missed", () => {
     let count = 0;
     for (let seed = 0; seed < 20; seed++) {

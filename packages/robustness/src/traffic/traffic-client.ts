@@ -75,7 +75,9 @@ export class TrafficClient {
     const { run } = this;
     const untilMs = run.nowMs + randomPauseMs(this.random, meanMs);
     while (run.nowMs < untilMs && !run.isStopping) {
-      await run.sleep(Math.min(PAUSE_STEP_MS, run.waitMsMax, untilMs - run.nowMs));
+      // A real clock has advanced since the loop's condition.
+      const leftMs = Math.max(0, untilMs - run.nowMs);
+      await run.sleep(Math.min(PAUSE_STEP_MS, run.waitMsMax, leftMs));
     }
   }
 

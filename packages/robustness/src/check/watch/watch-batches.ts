@@ -3,7 +3,7 @@
  * response's kind. Used by the watch checks, and to find a revision's events.
  */
 import type { WatchAnswer, WatchRecord } from "../../history/history.ts";
-import { isInRange, type KeyRange } from "../model/key-range.ts";
+import { ALL_KEYS, isInRange, type KeyRange } from "../model/key-range.ts";
 import type { StoreEvent } from "../model/versioned-store.ts";
 
 export interface WatchBatch {
@@ -60,7 +60,8 @@ export function describeWatch(record: WatchRecord): string {
   const { key, rangeEnd, startRevision, client, member } = record;
   const text = (name: string): string => JSON.stringify(name).slice(1, -1);
   const keys = rangeEnd === undefined ? text(key) : `${text(key)}..${text(rangeEnd)}`;
-  return `${client}'s watch of ${keys} from ${startRevision} at ${member}`;
+  const isAll = key === ALL_KEYS.key && rangeEnd === ALL_KEYS.rangeEnd;
+  return `${client}'s watch of ${isAll ? "all keys" : keys} from ${startRevision} at ${member}`;
 }
 
 function batchOf(
