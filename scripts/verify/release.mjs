@@ -8,7 +8,12 @@ import { formatPage, table, withSections } from "../generate/docs/markdown.mjs";
 import { exitWithUsageError, readCommandLine } from "../lib/command-line.mjs";
 import { root } from "../lib/prepare.mjs";
 import { cloneCommit, readCleanCommit } from "./release/checkout.mjs";
-import { chartFiles, figureSections, PAGES_WITH_FIGURES } from "./release/figure-sections.mjs";
+import {
+  chartFiles,
+  figureSections,
+  PAGES_WITH_FIGURES,
+  SUMMARY_GROUPS,
+} from "./release/figure-sections.mjs";
 import { runStep } from "./release/run-step.mjs";
 import { INPUTS, STEPS } from "./release/steps.mjs";
 import { SUMMARIES } from "./release/summaries.mjs";
@@ -22,7 +27,7 @@ const HELP = `npm run verify -- release [flags]
   --only STEP,…          run only these steps
   --e2e FILE             Kubernetes' e2e.test
   --images DIR           the images of its tests; a missing folder is filled
-  --etcd FILE            the etcd to compare with
+  --etcd FILE            the etcd to compare with; its folder also needs etcdctl and benchmark
   --kube-apiserver FILE  the kube-apiserver to compare with; its folder also needs
                          kube-controller-manager and kube-scheduler
 
@@ -98,7 +103,8 @@ async function writeFigures(figures, commit) {
     const page = withSections(readFileSync(join(root, path), "utf8"), sections);
     writeFileSync(join(root, path), await formatPage(page));
   }
-  for (const [path, chart] of chartFiles(figures)) writeFileSync(join(root, path), chart);
+  const groups = JSON.parse(readFileSync(join(root, SUMMARY_GROUPS), "utf8"));
+  for (const [path, chart] of chartFiles(figures, groups)) writeFileSync(join(root, path), chart);
 }
 
 /** Exits if a given program does not run. @param {(typeof INPUTS)[number]} input */

@@ -13,6 +13,13 @@ import { watchBusiestThread } from "./threads.mjs";
 
 /** `before` is Sagong built from another checkout. @typedef {"sagong" | "etcd" | "before"} Kind */
 
+const TLS_FOLDER = `${root}packages/rpc/test/testdata/tls`;
+/** The certificate has signed itself. */
+export const TLS_FILES = {
+  cert: `${TLS_FOLDER}/localhost.pem`,
+  key: `${TLS_FOLDER}/localhost-key.pem`,
+};
+
 const START_LIMIT_MS = 60_000;
 const STOP_LIMIT_MS = 20_000;
 const QUOTA_BYTES = 8 * 2 ** 30;
@@ -27,6 +34,7 @@ const TICK_MICROS = 10_000;
  * @typedef {object} ClusterMember
  * @property {string} name
  * @property {string} endpoint client URL
+ * @property {string | undefined} tlsEndpoint a second client URL
  * @property {readonly string[]} flags
  * @property {string} folder of its data
  * @property {string} log file
@@ -55,11 +63,14 @@ export class Cluster {
    * @param {Kind} kind
    * @param {{
    *   folder: string, ports: readonly number[], profile: string | undefined, checkout?: string, etcd?: string,
-   *   places?: readonly Place[] | undefined,
+   *   places?: readonly Place[] | undefined, tlsPorts?: readonly number[],
    *   flags: import("../store/loads/load.mjs").SuiteFlags & { maxTxnOps?: number, quotaBytes?: number },
    * }} options `ports`: two for each member; `checkout`: default is this checkout; `etcd`: its program
    */
-  constructor(kind, { folder, ports, profile, checkout = root, etcd = "etcd", flags, places }) {
+  constructor(
+    kind,
+    { folder, ports, profile, checkout = root, etcd = "etcd", flags, places, tlsPorts },
+  ) {
     this.kind = kind;
     this.#checkout = checkout;
     this.#etcd = etcd;
@@ -73,9 +84,12 @@ export class Cluster {
     this.members = names.map((name, i) => {
       const endpoint = `http://${placeOf(i).host}:${ports[2 * i]}`;
       const dataDir = `${placeOf(i).folder}/${kind}/${name}`;
+      const tlsEndpoint =
+        tlsPorts?.[i] === undefined ? undefined : `https://127.0.0.1:${tlsPorts[i]}`;
       return {
         name,
         endpoint,
+        tlsEndpoint,
         folder: dataDir,
         log: `${folder}/${kind}/${name}.log`,
         launcher: placeOf(i).launcher,
@@ -83,7 +97,8 @@ export class Cluster {
         flags: [
           `--name=${name}`,
           `--data-dir=${dataDir}`,
-          `--listen-client-urls=${endpoint}`,
+          `--listen-client-urls=${endpoint}${tlsEndpoint ? `,${tlsEndpoint}` : ""}`,
+          ...(tlsEndpoint ? [`--cert-file=${TLS_FILES.cert}`, `--key-file=${TLS_FILES.key}`] : []),
           `--advertise-client-urls=${endpoint}`,
           `--listen-peer-urls=${peer(i)}`,
           `--initial-advertise-peer-urls=${peer(i)}`,
@@ -106,6 +121,11 @@ export class Cluster {
     return this.members.map(({ endpoint }) => endpoint);
   }
 
+  /** The words that run this checkout's program. */
+  get sagong() {
+    return [process.execPath, `${this.#checkout}/packages/cli/bin/sagong.mjs`];
+  }
+
   get running() {
     return this.members.filter(isRunning);
   }
@@ -119,7 +139,7 @@ export class Cluster {
   startMember(member) {
     const sagong = [
       ...(this.#profile ? ["--cpu-prof", `--cpu-prof-dir=${this.#profile}`] : []),
-      `${this.#checkout}/packages/cli/bin/sagong.mjs`,
+      ...this.sagong.slice(1),
       "store",
     ];
     const command =

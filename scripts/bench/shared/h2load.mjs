@@ -9,7 +9,7 @@ import { quantile } from "./statistics.mjs";
  * @typedef {object} H2load
  * @property {string} endpoint
  * @property {string} path as in `/etcdserverpb.KV/Put`
- * @property {Uint8Array} message the encoded request
+ * @property {Uint8Array | string} message the encoded request, or JSON, which is sent over HTTP/1.1
  * @property {number} inFlight number of concurrent calls
  * @property {number} requests
  * @property {string} folder where the request's frame and the answers' times are written
@@ -28,14 +28,12 @@ const SAMPLE_MS = 100;
  *   `clientCpu`: share of a core that h2load took; `dataBytes`: size of the response bodies
  */
 export async function h2load({ endpoint, path, message, inFlight, requests, folder }) {
-  const frame = new Uint8Array(FRAME_HEAD_BYTES + message.length);
-  new DataView(frame.buffer).setUint32(1, message.length);
-  frame.set(message, FRAME_HEAD_BYTES);
+  const isJson = typeof message === "string";
   const files = { body: `${folder}/body`, times: `${folder}/times` };
-  writeFileSync(files.body, frame);
+  writeFileSync(files.body, isJson ? message : frameOf(message));
   // h2load appends to the file.
   rmSync(files.times, { force: true });
-  const connections = Math.max(1, Math.ceil(inFlight / STREAMS_MAX));
+  const connections = isJson ? inFlight : Math.max(1, Math.ceil(inFlight / STREAMS_MAX));
   const { output, clientCpu } = await run([
     `-n${requests}`,
     `-c${connections}`,
@@ -43,12 +41,19 @@ export async function h2load({ endpoint, path, message, inFlight, requests, fold
     "-t1",
     `-d${files.body}`,
     `--log-file=${files.times}`,
-    "-Hcontent-type: application/grpc",
-    "-Hte: trailers",
+    ...(isJson ? ["--h1"] : ["-Hcontent-type: application/grpc", "-Hte: trailers"]),
     `${endpoint}${path}`,
   ]);
   const result = parseOutput(output, requests);
   return { ...result, ...parseTimes(readFileSync(files.times, "utf8")), clientCpu };
+}
+
+/** @param {Uint8Array} message */
+function frameOf(message) {
+  const frame = new Uint8Array(FRAME_HEAD_BYTES + message.length);
+  new DataView(frame.buffer).setUint32(1, message.length);
+  frame.set(message, FRAME_HEAD_BYTES);
+  return frame;
 }
 
 /** @param {string} output @param {number} requests */

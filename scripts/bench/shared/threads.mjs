@@ -15,6 +15,11 @@ export function watchBusiestThread(pids) {
     Math.max(...pids.flatMap(threadMicros).map(([id, micros]) => micros - (before.get(id) ?? 0)));
 }
 
+/** The CPU time of the thread that runs JavaScript; NaN without /proc. @param {number} pid */
+export function mainThreadMicros(pid) {
+  return Number.parseInt(read(`/proc/${pid}/schedstat`) ?? "", 10) / 1_000;
+}
+
 /** Sums the voluntary context switches of the process's threads. @param {number} pid */
 export function countWakeUps(pid) {
   return readThreads(pid, "status")

@@ -3,7 +3,9 @@
  * The flags of `npm run bench -- store`. They are parsed and checked here, and `HELP` documents them.
  */
 import { spawnSync } from "node:child_process";
+import { dirname, join } from "node:path";
 import { parseCommandLine } from "../../lib/command-line.mjs";
+import { root } from "../../lib/prepare.mjs";
 
 export const HELP = `npm run bench -- store [flags]
 
@@ -15,10 +17,14 @@ export const HELP = `npm run bench -- store [flags]
   --only LOAD…       loads by name or part of a name, comma-separated or repeated (see --list)
                      "--only filled" runs the loads on a large store, which no other flag selects
                      "--only conditions" runs the loads on slow links and disks (Linux, root)
+                     "--only tools" runs etcd's benchmark, the JSON gateway and the command lines
   --list             list the names of the loads
   --check-generator  only compare Sagong's load generator with h2load under the same loads
   --product KIND     measure only sagong or only etcd
   --etcd FILE        the etcd to compare with (default: the one on the PATH)
+  --etcdctl FILE, --benchmark FILE
+                     etcd's tools (default: beside --etcd)
+  --kubectl FILE     the kubectl to compare with (default: .tools/kubectl)
   --before DIR       also measure the Sagong build of another checkout
   --value-bytes N    size of the values in bytes (default 256)
   --keys N           number of keys in the large store (default 1000000)
@@ -50,6 +56,9 @@ export function readFlags(args) {
       "check-generator": { type: "boolean" },
       product: { type: "string" },
       etcd: { type: "string", default: "etcd" },
+      etcdctl: { type: "string" },
+      benchmark: { type: "string" },
+      kubectl: { type: "string", default: `${root}.tools/kubectl` },
       before: { type: "string" },
       "value-bytes": { type: "whole", default: 256 },
       keys: { type: "whole", default: defaults.keys },
@@ -75,6 +84,11 @@ export function readFlags(args) {
     product: /** @type {"sagong" | "etcd" | undefined} */ (product),
     members: [...new Set(members)],
     only: only.flatMap((text) => text.split(",")).filter((text) => text !== ""),
+    programs: {
+      etcdctl: flags.etcdctl ?? join(dirname(flags.etcd), "etcdctl"),
+      benchmark: flags.benchmark ?? join(dirname(flags.etcd), "benchmark"),
+      kubectl: flags.kubectl,
+    },
     warmUp: flags["warm-up"],
     checkGenerator: flags["check-generator"],
     valueBytes: flags["value-bytes"],

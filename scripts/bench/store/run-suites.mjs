@@ -36,6 +36,7 @@ export class Bench {
   #generator;
   /** @type {ReturnType<typeof import("../shared/slow-places.mjs").createSlowPlaces> | undefined} */
   #slowPlaces;
+  #untilSuiteEnds = new AsyncDisposableStack();
   #isEnding = false;
 
   /**
@@ -79,6 +80,8 @@ export class Bench {
   async #removeClusters() {
     await Promise.all(this.#clusters.map((cluster) => cluster.remove()));
     this.#clusters = [];
+    await this.#untilSuiteEnds.disposeAsync();
+    this.#untilSuiteEnds = new AsyncDisposableStack();
     this.#slowPlaces?.remove();
     this.#slowPlaces = undefined;
   }
@@ -93,7 +96,8 @@ export class Bench {
         const { createSlowPlaces } = await import("../shared/slow-places.mjs");
         this.#slowPlaces = createSlowPlaces(conditions, { members, folder });
       }
-      for (const kind of this.#kinds) await this.#start(kind, { members, folder });
+      for (const kind of this.#kinds)
+        await this.#start(kind, { members, folder, hasTls: suite === "tools" && members > 1 });
       for (const load of loads) {
         await this.#runOrRecordFailure(`${load.name}, ${members} members`, () =>
           this.#load(load, members),
@@ -166,17 +170,19 @@ export class Bench {
 
   /**
    * @param {import("../shared/clusters.mjs").Kind} kind
-   * @param {{ members: number, folder: string }} options
+   * @param {{ members: number, folder: string, hasTls: boolean }} options
    */
-  async #start(kind, { members, folder }) {
+  async #start(kind, { members, folder, hasTls }) {
     const { profile, before, etcd } = this.#flags;
     const places = this.#slowPlaces?.places;
     printLine(`starting ${members === 1 ? "a member" : `${members} members`} of ${kind}`);
+    const ports = await freePorts((hasTls ? 3 : 2) * members);
     const cluster = new Cluster(kind, {
       folder,
       flags: SUITE_FLAGS[places ? "conditions" : "standard"],
       places,
-      ports: await freePorts(2 * members),
+      ports: ports.slice(0, 2 * members),
+      tlsPorts: ports.slice(2 * members),
       etcd,
       profile: profile && `${profile}/${kind}`,
       ...(kind === "before" && before !== undefined ? { checkout: before } : {}),
@@ -204,8 +210,10 @@ export class Bench {
 
   /** @returns {Context} */
   #context() {
-    const { seconds, valueBytes, keys } = this.#flags;
+    const { seconds, valueBytes, keys, programs } = this.#flags;
     return {
+      programs,
+      untilSuiteEnds: this.#untilSuiteEnds,
       folder: this.#folder,
       seconds,
       valueBytes,

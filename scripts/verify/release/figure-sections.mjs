@@ -4,7 +4,7 @@ import { comparisonOf, reportOf as scaleReport } from "../../bench/scale/report.
 import { chartSvg } from "../../bench/store/chart.mjs";
 import * as text from "./figures.mjs";
 import { STEPS } from "./steps.mjs";
-import { summaryChartSvg } from "./summary-chart.mjs";
+import { summaryChartSvg, summaryGroups } from "./summary-chart.mjs";
 
 /** @typedef {import("./run-step.mjs").Result["figures"]} Figures */
 
@@ -15,6 +15,9 @@ export const PAGES_WITH_FIGURES = [
   "docs/reference/limits.md",
   "docs/contribute/benchmarks.md",
 ];
+
+/** The bars of the README's chart by step, so that one step can be measured again alone. */
+export const SUMMARY_GROUPS = "docs/bench/summary.json";
 
 /** This section only summarizes another, which has the commit and the commands. */
 const SUMMARY = "suites-summary";
@@ -35,6 +38,8 @@ const SECTIONS = {
     ["bench-store"],
     (store) => `${text.storeRun(store)}\n\n${text.storeTable(store, 3)}`,
   ],
+  tools: [["bench-tools"], text.toolsTable],
+  follower: [["bench-follower"], text.toolsTable],
   conditions: [["bench-conditions"], text.conditionsTables],
   "store-load-generator": [["bench-store"], text.loadGeneratorTable],
   "api-run": [["bench-api"], text.apiRun],
@@ -62,17 +67,21 @@ export function figureSections(figures, commit) {
   return Object.fromEntries(sections);
 }
 
-/** Returns the text of each chart whose steps all have figures, by its path. @param {ReadonlyMap<string, Figures>} figures */
-export function chartFiles(figures) {
+/**
+ * Returns the text of each chart's files that the figures change, by their paths.
+ * @param {ReadonlyMap<string, Figures>} figures
+ * @param {import("./summary-chart.mjs").Groups} earlier the content of `SUMMARY_GROUPS`
+ */
+export function chartFiles(figures, earlier) {
   const store = figures.get("bench-store");
-  const api = figures.get("bench-api");
-  const largeStore = figures.get("bench-memory");
   /** @type {Map<string, string>} */
   const charts = new Map();
   if (store) charts.set("docs/bench/store.svg", chartSvg(store.rows, store.machine));
-  if (store && api && largeStore)
-    charts.set("docs/bench/summary.svg", summaryChartSvg(store, api, largeStore));
-  return charts;
+  const measured = summaryGroups(figures);
+  if (Object.keys(measured).length === 0) return charts;
+  const groups = { ...earlier, ...measured };
+  charts.set(SUMMARY_GROUPS, `${JSON.stringify(groups, undefined, 2)}\n`);
+  return charts.set("docs/bench/summary.svg", summaryChartSvg(groups));
 }
 
 /** Returns a step's command without its build and its output files. @param {string} step */

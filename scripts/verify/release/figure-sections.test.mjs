@@ -5,7 +5,7 @@ import { chartFiles, figureSections } from "./figure-sections.mjs";
 it("a section or chart is written only if all its steps have figures", () => {
   const figures = new Map([["conformance", suiteOf(["passed"])]]);
   expect(figureSections(figures, "abc")).toEqual({});
-  expect(chartFiles(figures).size).toBe(0);
+  expect(chartFiles(figures, {}).size).toBe(0);
 });
 
 it("a section names its commit and commands, and counts explained and missing tests as not passed", () => {

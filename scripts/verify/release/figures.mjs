@@ -124,6 +124,20 @@ export function storeTable({ rows }, members) {
   return table(["load", "unit", "Sagong:", "etcd:", "ratio:", "CPU µs, Sagong / etcd:"], cells);
 }
 
+/** @param {StoreRecord} record */
+export function toolsTable({ machine, options, rows }) {
+  const cells = rows.map(({ title, members, unit, values, ratios }) => [
+    title,
+    `${members}`,
+    unit,
+    ...[values["sagong"], values["etcd"], ratios["etcd"]].map(formatRounded),
+  ]);
+  return [
+    `On Node ${machine.node}, beside **etcd ${machine.etcd}**. The figures are medians of ${options.rounds} rounds.`,
+    table(["load", "members:", "unit", "Sagong:", "original:", "ratio:"], cells),
+  ].join("\n\n");
+}
+
 /** A row's title is its condition, its load and its figure, with colons between them. @param {StoreRecord} record */
 export function conditionsTables({ machine, options, rows, failures }) {
   const rates = rows.filter(({ unit }) => unit === "/s");

@@ -179,6 +179,23 @@ export const STEPS = [
     ),
     name: "bench-conditions",
   },
+  {
+    ...benchmark(
+      'store --etcd "$ETCD" --only tools --rounds 5 --warm-up 3 --seconds 1',
+      8,
+      "etcd's own tools, the gateway and the command lines",
+    ),
+    name: "bench-tools",
+    tools: ["kubectl"],
+  },
+  {
+    ...benchmark(
+      'store --members 3 --etcd "$ETCD" --only "conditions link 60 ms follower" --rounds 5 --warm-up 1 --seconds 2',
+      2,
+      "a lone get and put at a distant follower",
+    ),
+    name: "bench-follower",
+  },
   benchmark(
     'api --kube-apiserver "$KUBE_APISERVER" --etcd "$ETCD" --pods 4000 --warm-up 12000',
     8,

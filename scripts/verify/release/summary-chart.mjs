@@ -4,6 +4,8 @@ import { machineLine, ratioChartSvg } from "../../bench/shared/ratio-chart.mjs";
 import { median } from "../../bench/shared/statistics.mjs";
 
 /** @typedef {Parameters<typeof import("./figures.mjs").memoryTable>[0]} LargeStoreRecord */
+/** @typedef {{ title: string, machine: string, bars: { title: string, ratio: number }[] }} Group */
+/** @typedef {Readonly<Record<string, Group | undefined>>} Groups */
 
 const MEMBERS = 3;
 const STORE_LOADS = [
@@ -17,40 +19,81 @@ const STORE_LOADS = [
   "memory",
 ];
 
-/**
- * @param {import("../../bench/store/report.mjs").Record} store
- * @param {import("../../bench/api/beside-kube-apiserver.mjs").ApiRecord} api
- * @param {LargeStoreRecord | undefined} largeStore
- */
-export function summaryChartSvg({ machine, rows }, api, largeStore) {
-  const storeBars = rows.flatMap(({ load, members, isFirst, title, ratios }) => {
-    const ratio = ratios["etcd"];
-    if (!ratio || members !== MEMBERS) return [];
-    return ratio < 1 || (isFirst && STORE_LOADS.includes(load)) ? { title, ratio } : [];
-  });
-  const apiBars = [
-    ...api.rows.map(({ load, perSecond }) => ({ title: load, ratio: perSecond.ratio })),
-    {
-      title: `memory of all processes with ${api.pods.toLocaleString("en")} pods`,
-      ratio: 1 / api.memoryMiB.ratio,
-    },
-  ];
+/** Small inputs of the command lines all measure the start of the program, as `kv get` does. */
+const TOOL_LOADS =
+  /^tools (?:cold|(?:put|range)@|stm|gateway|kv (?:get|\w+ 100000)|kubectl apply 100)/;
+
+/** The groups in their order, by step. @type {Readonly<Record<string, (record: any) => Group | undefined>>} */
+const GROUPS = {
+  "bench-store": (record) =>
+    storeGroup(
+      "Three members",
+      record,
+      ({ load, members, isFirst, ratios }) =>
+        members === MEMBERS &&
+        (Number(ratios["etcd"]) < 1 || (isFirst && STORE_LOADS.includes(load))),
+    ),
+  "bench-follower": (record) => storeGroup("Distant members", record, ({ isFirst }) => isFirst),
+  "bench-tools": (record) =>
+    storeGroup(
+      "etcd's tools and command lines",
+      record,
+      ({ load, ratios }) => Number(ratios["etcd"]) < 1 || TOOL_LOADS.test(load),
+    ),
+  "bench-memory": largeStoreGroup,
+  "bench-api": apiGroup,
+};
+
+/** @param {Groups} groups */
+export function summaryChartSvg(groups) {
+  const shown = Object.keys(GROUPS).flatMap((step) => groups[step] ?? []);
+  // A line begins with its date.
+  const newest = shown
+    .map(({ machine }) => machine)
+    .toSorted()
+    .at(-1);
   return ratioChartSvg({
     title: "Sagong beside the originals",
-    groups: [
-      { title: `Three members, beside etcd ${machine.etcd}`, bars: storeBars },
-      ...(largeStore ? largeStoreGroups(largeStore) : []),
-      { title: `Beside ${api.peer}`, bars: apiBars },
-    ],
-    footer: machineLine(machine),
+    groups: shown,
+    footer: `Last run: ${newest}`,
   });
 }
 
+/** @param {ReadonlyMap<string, any>} figures by step @returns {Groups} */
+export function summaryGroups(figures) {
+  const measured = Object.entries(GROUPS).filter(([step]) => figures.has(step));
+  return Object.fromEntries(measured.map(([step, groupOf]) => [step, groupOf(figures.get(step))]));
+}
+
+/**
+ * @param {string} heading
+ * @param {import("../../bench/store/report.mjs").Record} record
+ * @param {(row: import("../../bench/store/summary.mjs").Row) => boolean} isShown
+ */
+function storeGroup(heading, { machine, rows }, isShown) {
+  const bars = rows
+    .filter(isShown)
+    .flatMap(({ title, ratios: { etcd } }) => (etcd ? { title, ratio: etcd } : []));
+  return { title: `${heading}, beside etcd ${machine.etcd}`, machine: machineLine(machine), bars };
+}
+
+/** @param {import("../../bench/api/beside-kube-apiserver.mjs").ApiRecord} record */
+function apiGroup({ machine, peer, rows, pods, memoryMiB }) {
+  const bars = [
+    ...rows.map(({ load, perSecond }) => ({ title: load, ratio: perSecond.ratio })),
+    {
+      title: `memory of all processes with ${pods.toLocaleString("en")} pods`,
+      ratio: 1 / memoryMiB.ratio,
+    },
+  ];
+  return { title: `Beside ${peer}`, machine: machineLine(machine), bars };
+}
+
 /** @param {LargeStoreRecord} record */
-function largeStoreGroups({ results }) {
+function largeStoreGroup({ machine, results }) {
   const ours = results.find(({ kind }) => kind === "sagong");
   const etcd = results.find(({ kind }) => kind === "etcd");
-  if (!ours || !etcd) return [];
+  if (!ours || !etcd) return undefined;
   /** @type {Record<string, (result: LargeStoreRecord["results"][number]) => number>} */
   const speeds = {
     "filling the store": ({ fill }) => fill.keysPerSecond,
@@ -65,5 +108,9 @@ function largeStoreGroups({ results }) {
     "restart without data": ({ starts }) => 1 / median(starts.empty.map((one) => one.afterStop.ms)),
   };
   const bars = Object.entries(speeds).map(([title, of]) => ({ title, ratio: of(ours) / of(etcd) }));
-  return [{ title: "One member, more data than memory (one run)", bars }];
+  return {
+    title: "One member, more data than memory (one run)",
+    machine: machineLine(machine),
+    bars,
+  };
 }

@@ -1,12 +1,14 @@
 // @ts-check
 /** All loads in the order of the report. */
 import { CALL_LOADS } from "./call-loads.mjs";
+import { COMMAND_LOADS } from "./command-loads.mjs";
 import { CONDITION_LOADS } from "./condition-loads.mjs";
 import { GENERATOR_CHECKS } from "./generator-checks.mjs";
 import { FAILOVER_LOADS } from "./failover-loads.mjs";
 import { FILLED_LOADS } from "./filled-loads.mjs";
 import { H2LOAD_LOADS } from "./h2load-loads.mjs";
 import { LARGE_LOADS } from "./large-loads.mjs";
+import { TOOL_LOADS } from "./tool-loads.mjs";
 import { WATCH_LOADS } from "./watch-loads.mjs";
 
 /** @typedef {import("./load.mjs").Load} Load */
@@ -19,6 +21,8 @@ export const ALL_LOADS = [
   ...FAILOVER_LOADS,
   ...LARGE_LOADS,
   ...CONDITION_LOADS,
+  ...TOOL_LOADS,
+  ...COMMAND_LOADS,
   ...FILLED_LOADS,
   ...GENERATOR_CHECKS,
 ];
@@ -30,9 +34,11 @@ export const ALL_LOADS = [
  */
 export function chooseLoads(offered, { only, checkGenerator }) {
   if (checkGenerator) return GENERATOR_CHECKS;
-  // These loads need root and much time, so a word such as "put" does not select them.
-  const all = offered.filter(
-    ({ conditions }) => !conditions || only.some((word) => word.startsWith("conditions")),
+  // These loads need root or more programs, so a word such as "put" does not select them.
+  const all = offered.filter(({ name }) =>
+    ["conditions", "tools"].every(
+      (group) => !name.startsWith(group) || only.some((word) => word.startsWith(group)),
+    ),
   );
   if (only.length === 0) return all.filter(({ suite }) => suite !== "filled");
   const names = all.map(({ name }) => name);

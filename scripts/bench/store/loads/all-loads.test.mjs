@@ -7,9 +7,9 @@ const FLAGS = { only: [], checkGenerator: false };
 const names = (flags) => chooseLoads(ALL_LOADS, { ...FLAGS, ...flags }).map(({ name }) => name);
 
 describe("chooseLoads()", () => {
-  it("selects the filled store and the conditions only by name", () => {
+  it("selects the filled store, the conditions and the tools only by name", () => {
     expect(names({})).toEqual(
-      ALL_LOADS.map(({ name }) => name).filter((name) => !/^(filled|conditions)/.test(name)),
+      ALL_LOADS.map(({ name }) => name).filter((name) => !/^(filled|conditions|tools)/.test(name)),
     );
   });
 

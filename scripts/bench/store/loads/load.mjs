@@ -23,6 +23,8 @@
  * @property {number} keys of the large store
  * @property {boolean} isWarmUp a run that is not counted
  * @property {() => import("../generator.mjs").LoadGeneratorProcess} generator
+ * @property {Record<"benchmark" | "etcdctl" | "kubectl", string>} programs
+ * @property {AsyncDisposableStack} untilSuiteEnds
  * @property {(text: string) => void} say progress
  *
  * @typedef {object} Load
@@ -39,7 +41,7 @@
  * @property {(cluster: Cluster, context: Context) => Promise<Measurement>} run rejects if a figure
  * would be wrong
  *
- * @typedef {"calls" | "watch" | "failover" | "large" | "filled" | `conditions ${string}`} SuiteName loads of one suite
+ * @typedef {"calls" | "watch" | "failover" | "large" | "filled" | `conditions ${string}` | `tools${string}`} SuiteName loads of one suite
  *   run on the same clusters
  * @typedef {import("../../shared/clusters.mjs").Cluster} Cluster
  */
