@@ -27,6 +27,8 @@ export type ConnectionEvent =
 
 export type ServerEvent =
   | ConnectionEvent
+  /** A PING that waits for `answerProbe`: see probe-answers.ts. */
+  | { readonly kind: "probe" }
   /** A valid request (RFC 9113 §8.3.1). Its stream may already be gone: check `isOpen`. */
   | {
       readonly kind: "request";

@@ -151,6 +151,10 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
     }
   }
 
+  answerPing(data: Uint8Array): void {
+    this.writer.ping(data, { isAck: true });
+  }
+
   /** Counts a frame that does real work. Each such frame allows the peer a few idle frames. */
   countUsefulFrame(): void {
     this.#allowances.idleFrames.refillForWork();

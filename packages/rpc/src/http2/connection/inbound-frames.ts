@@ -183,7 +183,7 @@ export class InboundFrames {
   #onPing(data: Uint8Array, isAck: boolean): void {
     if (!isAck) {
       this.#state.receivePing();
-      return this.#state.writer.ping(data, { isAck: true });
+      return this.#state.answerPing(data);
     }
     this.#state.chargeFrame("idleFrames", "PING");
     if (this.#state.receiveProbe(data) || this.#state.receivePong(data)) return;

@@ -6,6 +6,7 @@ import type { HeaderField } from "../hpack/header-field.ts";
 import { Connection } from "./connection.ts";
 import type { ConnectionLimits } from "./limits.ts";
 import type { HeaderOptions } from "./sender.ts";
+import { GO_PROBE } from "./probe-answers.ts";
 import { ServerState } from "./server-state.ts";
 import type { StreamEnding } from "./stream.ts";
 import type { WindowBudget } from "./window-budget.ts";
@@ -74,6 +75,10 @@ export class ServerConnection extends Connection<ServerState> {
    */
   shutdown(): void {
     this.state.shutdown();
+  }
+
+  answerProbe(): void {
+    if (!this.isClosed) this.state.writer.ping(GO_PROBE, { isAck: true });
   }
 
   /** Enlarges the streams' windows at once. Measuring the link first would cost round trips. */

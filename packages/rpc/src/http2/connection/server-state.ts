@@ -7,6 +7,7 @@ import type { HeaderList } from "../hpack/hpack-decoder.ts";
 import type { ConnectionEvent, ServerEvent } from "./connection-event.ts";
 import { ConnectionState } from "./connection-state.ts";
 import { checkRequestFields, type MessageCheck } from "./message-fields.ts";
+import { GO_PROBE } from "./probe-answers.ts";
 import type { Stream } from "./stream.ts";
 
 /** The status for a header list that is too large (RFC 6585 §5), as RFC 9113 §10.5.1 recommends. */
@@ -67,6 +68,11 @@ export class ServerState extends ConnectionState<ServerEvent> {
   }
 
   settingsApplied(): void {}
+
+  override answerPing(data: Uint8Array): void {
+    if (equalBytes(data, GO_PROBE)) this.emit({ kind: "probe" });
+    else super.answerPing(data);
+  }
 
   receivePong(data: Uint8Array): boolean {
     if (this.phase !== "announced" || !equalBytes(data, SHUTDOWN_PING)) return false;

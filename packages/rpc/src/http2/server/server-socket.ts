@@ -5,7 +5,7 @@
  */
 import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
-import { type Clock, EMPTY_BYTES } from "@sagong/base";
+import { type Clock, EMPTY_BYTES, totalByteLength } from "@sagong/base";
 import { shareReadBuffer, SocketWriter } from "@sagong/base/real";
 import type { PeerIdentity } from "../../handler.ts";
 import { type PeerCertificateInfo, presentedCertificateOf } from "../../listener/peer-identity.ts";
@@ -15,6 +15,7 @@ import { RpcError, StatusCode } from "../../status.ts";
 import type { DeadlineTimer } from "../deadline-timer.ts";
 import type { ServerEvent } from "../connection/connection-event.ts";
 import type { ConnectionLimits } from "../connection/limits.ts";
+import { ProbeAnswers } from "../connection/probe-answers.ts";
 import { ServerConnection } from "../connection/server-connection.ts";
 import { StreamMap } from "../connection/stream-map.ts";
 import { PROCESS_WINDOW_BUDGET } from "../connection/window-budget.ts";
@@ -73,6 +74,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
   readonly #writer: SocketWriter;
   readonly #options: ServerSocketOptions;
   readonly #timeoutWatch: TimeoutMonitor;
+  readonly #probes: ProbeAnswers;
   readonly #users = new StreamMap<StreamHandler>();
   /** Callbacks by stream, for responses that are not completely sent yet. */
   readonly #waiting = new Map<number, () => void>();
@@ -107,6 +109,10 @@ export class ServerSocket implements CallHost, WatchedConnection {
     this.connection = new ServerConnection(options.limits, {
       clock,
       windowBudget: PROCESS_WINDOW_BUDGET,
+    });
+    this.#probes = new ProbeAnswers(clock, () => {
+      this.connection.answerProbe();
+      this.wake();
     });
     this.#timeoutWatch = new TimeoutMonitor(this, { clock, times: options.times });
   }
@@ -226,6 +232,8 @@ export class ServerSocket implements CallHost, WatchedConnection {
       }
       case "writable":
         return this.#users.get(event.streamId)?.onWritable();
+      case "probe":
+        return this.#probes.onProbe();
       case "pong":
         return undefined;
       case "closed":
@@ -277,7 +285,10 @@ export class ServerSocket implements CallHost, WatchedConnection {
       // Collect the callbacks before more frames are created. At this point, all data of ended
       // streams is in this output or in earlier output.
       const told = this.#waiting.size > 0 ? this.#takeEndedCallbacks() : undefined;
-      if (this.#writer.write(connection.takeOutput())) connection.reuseOutput();
+      const output = connection.takeOutput();
+      const bytes = totalByteLength(output);
+      if (this.#writer.write(output)) connection.reuseOutput();
+      this.#probes.onSent(bytes);
       // The callback runs after all earlier bytes.
       if (told) socket.write(EMPTY_BYTES, (error) => runSentCallbacks(told, error));
       this.#handleEvents();
@@ -318,6 +329,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
 
   #onClose(): void {
     this.#timeoutWatch.stop();
+    this.#probes.stop();
     this.largeRequests.stop();
     this.#waiting.clear();
     const error = new RpcError(StatusCode.cancelled, "the client closed the connection");
