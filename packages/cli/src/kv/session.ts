@@ -35,6 +35,9 @@ import { parseIntegerFlag } from "./text/integer.ts";
 /** Creates a session, runs `action` with it, and closes it. */
 export type WithSession = (action: (session: Session) => Promise<void>) => Promise<void>;
 
+/** A long output is written in parts of about this size, so that it needs no second copy. */
+const WRITE_BYTES = 64 * 1024;
+
 export class Session {
   readonly io: Io;
   readonly clock: Clock = realClock();
@@ -86,11 +89,18 @@ export class Session {
     if (pieces.length === 0) return;
     const { out, outBytes } = this.io;
     if (pieces.every((piece) => typeof piece === "string")) return out(pieces.join(""));
-    const bytes = concatBytes(
-      pieces.map((piece) => (typeof piece === "string" ? encodeUtf8(escapeText(piece)) : piece)),
+    // Most texts of a long list are the same line end.
+    const encoded = new Map<string, Uint8Array>();
+    const encode = (text: string): Uint8Array => encodeUtf8(escapeText(text));
+    const parts = pieces.map((piece) =>
+      typeof piece === "string" ? encoded.getOrInsertComputed(piece, encode) : piece,
     );
-    if (outBytes) outBytes(bytes, exemption);
-    else out(decodeUtf8(bytes), exemption);
+    if (!outBytes) return out(decodeUtf8(concatBytes(parts)), exemption);
+    for (let start = 0, end = 0; start < parts.length; start = end) {
+      for (let bytes = 0; end < parts.length && bytes < WRITE_BYTES; end++)
+        bytes += parts[end]?.length ?? 0;
+      outBytes(concatBytes(parts.slice(start, end)), exemption);
+    }
   }
 
   /** A client that uses all endpoints. */

@@ -1,9 +1,12 @@
 /** Saves the response of Maintenance.Snapshot as a file. Every etcd exports its state by this method. */
 import { createHash } from "node:crypto";
+import { totalByteLength } from "@sagong/base";
 import { replaceFileDurably, writeAll } from "@sagong/base/real";
 import type { SnapshotResponse } from "../gen/rpc.ts";
 
 const HASH_BYTES = 32;
+/** Messages per write. Each has 32 KiB, and each write waits for another thread. */
+const MESSAGES_PER_WRITE = 32;
 
 /**
  * Resolves with the file's size when the file is complete and on disk. Until then, the data is in
@@ -18,12 +21,17 @@ export async function saveSnapshot(
     let sizeBytes = 0;
     // The last message holds the hash of all previous ones.
     let last: Uint8Array = new Uint8Array();
+    const blobs: Uint8Array[] = [];
+    const write = async (): Promise<void> => {
+      await writeAll(file.fd, blobs, sizeBytes);
+      sizeBytes += totalByteLength(blobs.splice(0));
+    };
     for await (const { blob } of messages) {
       hash.update(last);
-      await writeAll(file.fd, [blob], sizeBytes);
-      sizeBytes += blob.length;
       last = blob;
+      if (blobs.push(blob) === MESSAGES_PER_WRITE) await write();
     }
+    if (blobs.length > 0) await write();
     const actual = hash.digest();
     if (last.length !== HASH_BYTES || !actual.equals(last)) {
       throw new Error(

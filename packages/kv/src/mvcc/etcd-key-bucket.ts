@@ -1,6 +1,6 @@
 /** The format of a version in etcd's bucket `key`. It is used in snapshot files and for the hash of HashKV. */
 import type { RetainedVersion } from "./kept-versions.ts";
-import type { Revision } from "./revision.ts";
+import { type Revision, setBigEndian } from "./revision.ts";
 
 const REVISION_BYTES = 17;
 const SEPARATOR = 0x5f; // "_"
@@ -14,11 +14,10 @@ interface StoredRevision extends Revision {
 /** `main (8) | _ | sub (8)`, followed by `t` for a deletion. */
 export function revisionBytes({ main, sub }: Revision, isDelete = false): Uint8Array {
   const bytes = new Uint8Array(REVISION_BYTES + (isDelete ? 1 : 0));
-  const view = new DataView(bytes.buffer);
-  view.setUint32(0, Math.floor(main / TWO_32));
-  view.setUint32(4, main % TWO_32);
+  setBigEndian(bytes, 0, Math.floor(main / TWO_32));
+  setBigEndian(bytes, 4, main % TWO_32);
   bytes[8] = SEPARATOR;
-  view.setUint32(13, sub);
+  setBigEndian(bytes, 13, sub);
   if (isDelete) bytes[REVISION_BYTES] = TOMBSTONE;
   return bytes;
 }

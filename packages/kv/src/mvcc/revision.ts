@@ -64,7 +64,7 @@ function writeRevision(key: Uint8Array, space: number, { main, sub }: Revision):
 }
 
 /** A `DataView` would be slow: V8 must first move the bytes of a short array out of the heap. */
-function setBigEndian(key: Uint8Array, at: number, value: number): void {
+export function setBigEndian(key: Uint8Array, at: number, value: number): void {
   for (let i = 0; i < 4; i++) key[at + i] = value >>> (24 - 8 * i);
 }
 

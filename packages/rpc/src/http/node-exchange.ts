@@ -22,6 +22,9 @@ export type NodeResponse = ServerResponse | Http2ServerResponse;
 /** A client may keep sending for this long after it was answered. The connection is then closed. */
 const ABANDONED_BODY_MS = 5_000;
 
+/** Shared, because creating a stack trace costs more than a short request. */
+const REQUEST_IS_OVER = new Error("the request is over");
+
 /** Adapts a handler to Node's requests. */
 export function adaptHttpHandler(
   handler: HttpHandler,
@@ -85,7 +88,7 @@ class NodeExchange implements HttpRequest, HttpResponse {
     this.#clock = clock;
     response.on("error", () => {}); // The client has disconnected. The event `close` follows.
     response.once("close", () => {
-      this.#abortController.abort(new Error("the request is over"));
+      this.#abortController.abort(REQUEST_IS_OVER);
       this.#wakeReader?.();
       this.#wakeWriter?.();
     });

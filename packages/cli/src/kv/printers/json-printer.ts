@@ -38,7 +38,7 @@ export function jsonPrinter({ isHex }: { readonly isHex: boolean }): Printer {
 }
 
 const PRINTER: Printer = {
-  get: ({ response }) => line(range(response)),
+  get: ({ response }) => rangeLine(response),
   put: (response) => line(put(response)),
   del: (response) => line(del(response)),
   txn: (response) => line(txn(response)),
@@ -128,6 +128,26 @@ const PRINTER: Printer = {
 
 function line(value: GoJson): Pieces {
   return [goJson(value), "\n"];
+}
+
+const KEYS_PER_PIECE = 200;
+
+/**
+ * A long list becomes bytes piece by piece, because one text would be copied and searched several
+ * times. Its base64 and digits need no escapes.
+ */
+function rangeLine(response: RangeResponse): Pieces {
+  const { kvs } = response;
+  if (kvs.length <= KEYS_PER_PIECE) return line(range(response));
+  const [head = "", tail = ""] = goJson({ ...range({ ...response, kvs: [] }), kvs: [] }).split(
+    "[]",
+  );
+  const pieces: Uint8Array[] = [];
+  for (let at = 0; at < kvs.length; at += KEYS_PER_PIECE) {
+    const texts = kvs.slice(at, at + KEYS_PER_PIECE).map((kv) => goJson(keyValue(kv)));
+    pieces.push(Buffer.from(`${at === 0 ? "[" : ","}${texts.join(",")}`, "latin1"));
+  }
+  return [head, ...pieces, `]${tail}\n`];
 }
 
 type Fields = Readonly<Record<string, GoJson>>;
@@ -276,10 +296,13 @@ function goJson(value: GoJson): string {
   if (value === null || value === undefined) return "null";
   if (typeof value === "string") return goJsonString(value);
   if (typeof value !== "object") return String(value);
-  if (value instanceof Uint8Array) return `"${Buffer.from(value).toString("base64")}"`;
+  if (value instanceof Uint8Array) return `"${value.toBase64()}"`;
   if (isList(value)) return `[${value.map(goJson).join(",")}]`;
-  const fields = Object.entries(value).filter(([, field]) => field !== undefined);
-  return `{${fields.map(([name, field]) => `"${name}":${goJson(field)}`).join(",")}}`;
+  let fields = "";
+  for (const name in value) {
+    if (value[name] !== undefined) fields += `${fields && ","}"${name}":${goJson(value[name])}`;
+  }
+  return `{${fields}}`;
 }
 
 /** `Array.isArray` does not narrow read-only arrays. */

@@ -246,3 +246,11 @@ describe("endpoints", () => {
     );
   });
 });
+
+it.each([200, 201, 400, 401])("prints %i keys as JSON", (count) => {
+  const kvs = Array.from({ length: count }, () => foo);
+  const response = RangeResponse.create({ header, kvs, more: true, count: 999 });
+  expect(printToText("get", { response }, { format: "json" })).toBe(
+    `{"header":${HEADER_JSON},"kvs":[${kvs.map(() => FOO_JSON).join(",")}],"more":true,"count":999}\n`,
+  );
+});

@@ -28,7 +28,10 @@ export function simplePrinter({ isHex }: SimpleOptions): Printer {
   const get = ({ response, show = "everything" }: Results["get"]): Pieces => {
     if (show === "count") return [`${response.count}\n`];
     if (show === "values") return response.kvs.flatMap(({ value }) => [formatBytes(value), "\n"]);
-    return response.kvs.flatMap(pair);
+    // `flatMap` takes several times as long for a long list.
+    const pieces: (string | Uint8Array)[] = [];
+    for (const kv of response.kvs) pieces.push(...pair(kv));
+    return pieces;
   };
   const put = ({ prevKv }: Results["put"]): Pieces => ["OK\n", ...(prevKv ? pair(prevKv) : [])];
   const del = ({ deleted, prevKvs }: Results["del"]): Pieces => [
