@@ -15,13 +15,11 @@
  * Not checked: faults of the disk, the network and the clock; members that are stopped and not
  * killed; membership changes.
  */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { crc32c, assertDefined, encodeUtf8, seededRandom } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { HashKVRequest, MaintenanceService } from "@sagong/kv/testing";
+import { type StoreMember, type Stores, startStores } from "@sagong/orchestrator/stores";
 import {
   callStore,
   checkHashes,
@@ -37,7 +35,6 @@ import { type Channel, createChannel } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EventCollector, type KvEvent } from "./support/event-collector.ts";
 import { REPEATS_ALL } from "../support/repetitions.ts";
-import { storeCluster, type StoreProcess } from "../support/store-process.ts";
 import { retryUntil } from "../support/until.ts";
 import { TEST_SEED } from "../support/test-seed.ts";
 
@@ -55,23 +52,22 @@ const WAIT_LIMIT_MS = 20_000;
 const FLAGS = { "snapshot-count": 200, "snapshot-catchup-entries": 50, "log-level": "info" };
 
 describe("a store whose leader is killed repeatedly", () => {
-  const dir = mkdtempSync(join(tmpdir(), "sagong-chaos-"));
+  let cluster: Stores;
   let snapshotCount = 0;
-  let members: readonly StoreProcess[];
+  let members: readonly StoreMember[];
   let stores: readonly EtcdClient[];
 
   beforeAll(async () => {
-    members = await storeCluster(dir, { count: 3, flags: FLAGS });
-    await Promise.all(members.map((member) => member.start()));
+    cluster = await startStores({ flags: FLAGS });
+    members = cluster.members;
     stores = members.map(({ endpoint }) =>
-      createEtcdClient({ endpoints: [`http://${endpoint}`] }, { clock: realClock() }),
+      createEtcdClient({ endpoints: [endpoint] }, { clock: realClock() }),
     );
   });
 
   afterAll(async () => {
     await Promise.all(stores.map((store) => store.close()));
-    await Promise.all(members.map((member) => member.end("SIGTERM")));
-    rmSync(dir, { recursive: true, force: true });
+    await cluster.stop();
   });
 
   it("returns no incorrect response, and recovers within seconds", async () => {
@@ -106,13 +102,14 @@ describe("a store whose leader is killed repeatedly", () => {
 
   /** Kills the leader and starts it again. Resolves with the time until the next write. */
   async function killLeader(traffic: Traffic): Promise<number> {
-    const leader = await leaderOf(members, stores);
+    const leader = await cluster.leader();
     await waitForProgress(traffic);
     snapshotCount += snapshotsInstalledBy(leader);
     const killedMs = realClock().monotonicMs();
-    expect(await leader.end("SIGKILL")).toBe("SIGKILL");
+    await leader.kill();
     await waitForProgress(traffic);
-    await leader.start();
+    expect(cluster.members.map(({ state }) => state)).not.toContain("crashed");
+    await cluster.heal();
     const returnsMs = traffic.history.operations
       .filter(({ calledMs, request }) => calledMs >= killedMs && request.kind === "put")
       .map(({ outcome, returnedMs = Infinity }) =>
@@ -133,12 +130,12 @@ describe("a store whose leader is killed repeatedly", () => {
 });
 
 /** Number of snapshots that the member installed since its last start. */
-function snapshotsInstalledBy({ output }: StoreProcess): number {
-  return output.split("installing an image").length - 1;
+function snapshotsInstalledBy({ log }: StoreMember): number {
+  return log.split("installing an image").length - 1;
 }
 
 /** The simulator's clients, with real time and real connections. */
-function createTraffic(members: readonly StoreProcess[]): Traffic {
+function createTraffic(members: readonly StoreMember[]): Traffic {
   const surroundings = {
     clock: realClock(),
     chance: (name: string) => seededRandom(TEST_SEED + crc32c(encodeUtf8(name))),
@@ -159,29 +156,14 @@ function createTraffic(members: readonly StoreProcess[]): Traffic {
   return new Traffic(surroundings, { profile });
 }
 
-function connect({ endpoint }: Pick<StoreProcess, "endpoint">): Channel {
-  return createChannel({ endpoint: `http://${endpoint}` });
+function connect({ endpoint }: Pick<StoreMember, "endpoint">): Channel {
+  return createChannel({ endpoint });
 }
 
 async function waitForProgress(traffic: Traffic): Promise<void> {
   const goal = traffic.newestRevision + PROGRESS_WRITES;
   await retryUntil(`${PROGRESS_WRITES} writes are acknowledged`, WAIT_LIMIT_MS, async () => {
     expect(traffic.newestRevision).toBeGreaterThanOrEqual(goal);
-  });
-}
-
-/** The member that claims to be the leader, once a majority agrees. */
-async function leaderOf(
-  members: readonly StoreProcess[],
-  stores: readonly EtcdClient[],
-): Promise<StoreProcess> {
-  return await retryUntil("all members agree on a leader", WAIT_LIMIT_MS, async () => {
-    const statuses = await Promise.all(stores.map((store) => store.status({ timeoutMs: 2_000 })));
-    const leaders = new Set(statuses.map(({ leader }) => leader));
-    const index = statuses.findIndex(({ leader, header }) => leader === header?.memberId);
-    const leader = members[index];
-    if (!leader || leaders.size !== 1) throw new Error(`leaders: ${[...leaders].join(", ")}`);
-    return leader;
   });
 }
 
@@ -197,7 +179,7 @@ function eventsOf(history: History): readonly KvEvent[] {
     }));
 }
 
-async function stateOf(member: StoreProcess): Promise<FinalState> {
+async function stateOf(member: StoreMember): Promise<FinalState> {
   const channel = connect(member);
   try {
     const answer = await callStore(channel, { kind: "range", key: "\0", rangeEnd: "\0" });
@@ -208,7 +190,7 @@ async function stateOf(member: StoreProcess): Promise<FinalState> {
   }
 }
 
-async function hashAt(member: StoreProcess, revision: number): Promise<number> {
+async function hashAt(member: StoreMember, revision: number): Promise<number> {
   const channel = connect(member);
   try {
     const request = HashKVRequest.create({ revision });

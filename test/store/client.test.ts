@@ -17,12 +17,12 @@ import {
   type StoreClient,
   type Watch,
 } from "@sagong/orchestrator/client";
+import { startStores } from "@sagong/orchestrator/stores";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EtcdProcess } from "../support/etcd-process.ts";
 import { storeCluster, type StoreProcess } from "../support/store-process.ts";
 import { findTool } from "../support/tools.ts";
 import { retryUntil } from "../support/until.ts";
-import { startProxiedMembers } from "./proxied-members.ts";
 
 const program = findTool("etcd");
 const dir = mkdtempSync(join(tmpdir(), "sagong-client-"));
@@ -91,8 +91,8 @@ it(
   "a client whose member is cut off goes on at another one, or fails",
   { timeout: 120_000 },
   async () => {
-    const { members, proxy } = await startProxiedMembers();
-    const endpoints = members.map(({ endpoint }) => endpoint);
+    await using stores = await startStores();
+    const { members, endpoints } = stores;
     await using all = connectStore({ endpoints });
     await using alone = connectStore({ endpoints: endpoints.slice(0, 1) });
     await using others = connectStore({ endpoints: endpoints.slice(1) });
@@ -104,7 +104,7 @@ it(
     await retryUntil("the waiter is queued", 30_000, async () =>
       expect(await all.count({ prefix: "job/" })).toBe(2),
     );
-    proxy.setLink("any", members[0]?.name ?? "", { isStalled: true });
+    await members[0]?.isolate();
     await retryUntil("the others serve", 60_000, () => others.put("k", "1"));
     await held.unlock();
     await moved;

@@ -16,7 +16,6 @@ import { retryUntil } from "../support/until.ts";
 const LIMIT_MS = 60_000;
 const SMALL_HEAP = {
   prefix: ["env", "NODE_OPTIONS=--max-old-space-size=64"],
-  onOutput: () => {},
 };
 /** A member that misses 20 entries needs a snapshot. */
 const SHORT_LOG = { "snapshot-count": 10, "snapshot-catchup-entries": 10 };

@@ -3,10 +3,8 @@
  * have no HTTP/2 connection, on which a request could wait behind others.
  */
 import { setImmediate } from "node:timers/promises";
-import { connectStore } from "@sagong/orchestrator/client";
-import { expect, it, onTestFinished } from "vitest";
-import { retryUntil } from "../support/until.ts";
-import { startProxiedMembers } from "./proxied-members.ts";
+import { openStores } from "@sagong/orchestrator/stores";
+import { expect, it } from "vitest";
 
 /** 20 Mbit/s. */
 const LINK = { bytesPerSecond: 2_500_000 };
@@ -20,17 +18,10 @@ const AWAITED_PUTS = 30;
 it.each([{ isLeader: true }, { isLeader: false }])(
   "renews a lease and answers reads on a connection that is full of large puts: %o",
   async ({ isLeader }) => {
-    const clients = (await startProxiedMembers(LINK)).members.map(({ endpoint }) =>
-      connectStore({ endpoints: endpoint }),
-    );
-    onTestFinished(async () => void (await Promise.all(clients.map((one) => one.close()))));
-    const store = await retryUntil("a leader is elected", 60_000, async () => {
-      for (const client of clients) {
-        await client.get("any");
-        if ((await client.admin.status()).isLeader === isLeader) return client;
-      }
-      throw new Error("no member has the role");
-    });
+    await using stores = await openStores({}, process.env);
+    await stores.network.setLinks(() => LINK);
+    const leader = await stores.leader();
+    const store = stores.members.find((member) => (member === leader) === isLeader)!.client();
     const lease = await store.lease(TTL_SECONDS);
     await store.put("holder", "me", { lease });
 
@@ -46,7 +37,7 @@ it.each([{ isLeader: true }, { isLeader: false }])(
           (error: unknown) => failures.push(error),
         ),
       );
-      // The members' link is a proxy in this process. Encoding all values at once would cut it.
+      // Encoding all values at once would delay the lease's renewal.
       await setImmediate();
     }
     const isFlooding = (): boolean => written < AWAITED_PUTS && failures.length === 0;

@@ -2,21 +2,19 @@
  * A single member of the original etcd with its own ports and folder, as the reference for
  * comparisons.
  */
-import type { ChildProcess } from "node:child_process";
-import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
+import { MemberProcess } from "@sagong/orchestrator/stores";
 import { retryUntil } from "./until.ts";
-import { spawnDaemon } from "./spawn-daemon.ts";
 
 /** Much longer than necessary, for busy machines. */
 const READY_LIMIT_MS = 60_000;
 
 export class EtcdProcess {
   readonly #dir = mkdtempSync(join(tmpdir(), "sagong-etcd-"));
-  #child: ChildProcess | undefined;
+  readonly #process = new MemberProcess();
   #command: readonly string[] = [];
   endpoint = "";
   /** Environment variables for etcd, in addition to those of the current process. */
@@ -45,7 +43,7 @@ export class EtcdProcess {
 
   /** Kills etcd, and starts it again with the same data and ports. */
   async restart(whileDown?: () => Promise<void>): Promise<void> {
-    await this.#end("SIGKILL");
+    await this.#process.end("SIGKILL");
     try {
       await whileDown?.();
     } finally {
@@ -54,8 +52,7 @@ export class EtcdProcess {
   }
 
   async #spawn(): Promise<void> {
-    const [program = "", ...args] = this.#command;
-    this.#child = spawnDaemon(program, args, { env: { ...process.env, ...this.env } });
+    this.#process.launch({ command: this.#command, env: { ...process.env, ...this.env } }, {});
     await retryUntil("etcd answers", READY_LIMIT_MS, async () => {
       const response = await fetch(`http://${this.endpoint}/health`);
       if (!response.ok) throw new Error(await response.text());
@@ -64,16 +61,7 @@ export class EtcdProcess {
 
   /** Stops etcd. Use SIGKILL if the way in which it ends does not matter. */
   async stop(signal: "SIGKILL" | "SIGTERM" = "SIGTERM"): Promise<void> {
-    await this.#end(signal);
+    await this.#process.end(signal);
     rmSync(this.#dir, { recursive: true, force: true });
-  }
-
-  async #end(signal: "SIGKILL" | "SIGTERM"): Promise<void> {
-    const child = this.#child;
-    if (child && child.exitCode === null && child.signalCode === null) {
-      const exited = once(child, "exit");
-      child.kill(signal);
-      await exited;
-    }
   }
 }

@@ -4,13 +4,14 @@
  */
 import { basename } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { realClock } from "@sagong/base/real";
 import { MaintenanceService, StatusRequest } from "@sagong/kv/testing";
+import { PeerRelay } from "@sagong/orchestrator/stores";
 import type { Conditions } from "@sagong/robustness";
 import { type Channel, createChannel } from "@sagong/rpc";
 import type { Flags } from "../../support/store-process.ts";
 import { ChaosMember, type ChaosMemberOptions } from "./member.ts";
 import { ChaosNetwork } from "./network.ts";
-import { PeerProxy } from "./peer-proxy.ts";
 import { MemoryGroup } from "./surroundings/memory-group.ts";
 import { buildFaultLibrary } from "./surroundings/surroundings.ts";
 
@@ -52,7 +53,7 @@ export const USUAL_FLAGS: Flags = {
 
 export class ChaosCluster {
   readonly network: ChaosNetwork;
-  readonly proxy: PeerProxy;
+  readonly proxy: PeerRelay = new PeerRelay(realClock());
   readonly members: readonly ChaosMember[];
   readonly #status = new Map<ChaosMember, Channel>();
   #lastLeader: ChaosMember;
@@ -64,7 +65,6 @@ export class ChaosCluster {
       .map((name) => `${name}=http://${network.proxyEndpoint(name)}`)
       .join(",");
     this.network = network;
-    this.proxy = new PeerProxy(network);
     const library = buildFaultLibrary(folder);
     this.members = names.map((name) => {
       const flags = {
@@ -108,7 +108,7 @@ export class ChaosCluster {
   }
 
   async start(): Promise<void> {
-    await this.proxy.listen();
+    await this.network.attachRelay(this.proxy);
     for (const member of this.members) member.launch();
     await Promise.all(this.members.map((member) => member.ready()));
   }

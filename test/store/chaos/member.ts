@@ -109,7 +109,6 @@ export class ChaosMember {
   #running: RunningProcess | undefined;
   #output = "";
   #troubles: InjectedFault[] = [];
-  #isPaused = false;
   #isWiped = false;
   #isClosing = false;
   #liesBeforeRepair = 0;
@@ -146,7 +145,7 @@ export class ChaosMember {
   }
 
   get isPaused(): boolean {
-    return this.#isPaused;
+    return this.#running?.process.isPaused ?? false;
   }
 
   /** The most memory that the running process has had resident. */
@@ -172,9 +171,9 @@ export class ChaosMember {
         ...(memory?.launchPrefix ?? []),
         ...this.surroundings.prepareLaunch(diskSpeed),
       ],
-      onOutput: (chunk) => {
-        this.#log.write(chunk);
-        this.#checkDamage(chunk.toString());
+      onOutput: (text) => {
+        this.#log.write(text);
+        this.#checkDamage(text);
         // Searches the whole output, because a line may arrive in two parts.
         running.isReady ||= LISTENING.test(process.output);
       },
@@ -190,6 +189,7 @@ export class ChaosMember {
     this.#running = running;
     process.spawn();
     this.#options.onStart(this);
+    // The first waiter runs first, so `kill()` and `stop()` resolve after the classification.
     void process.exited.then((how) => this.#classifyExit(running, how));
   }
 
@@ -272,23 +272,20 @@ export class ChaosMember {
     const running = this.#running;
     if (!running) return;
     running.asked.add("SIGKILL");
-    running.process.signal("SIGKILL");
-    await this.#waitForExitClassified(running);
+    await running.process.end("SIGKILL");
   }
 
   /** Sends SIGTERM, and SIGKILL after a timeout. Only a slow disk excuses the timeout. */
   async stop(): Promise<void> {
     const running = this.#running;
     if (!running) return;
-    this.resume();
     running.asked.add("SIGTERM");
-    running.process.signal("SIGTERM");
     const late = setTimeout(() => {
       running.isOverdue = !this.surroundings.isSlow;
       running.asked.add("SIGKILL");
       running.process.signal("SIGKILL");
     }, STOP_LIMIT_MS);
-    await this.#waitForExitClassified(running);
+    await running.process.end("SIGTERM");
     clearTimeout(late);
   }
 
@@ -316,7 +313,6 @@ export class ChaosMember {
 
   pause(): void {
     this.#running?.process.signal("SIGSTOP");
-    this.#isPaused = this.isRunning;
   }
 
   /** Pauses the member and resolves when all its threads are stopped. */
@@ -332,7 +328,6 @@ export class ChaosMember {
 
   resume(): void {
     this.#running?.process.signal("SIGCONT");
-    this.#isPaused = false;
   }
 
   #checkDamage(output: string): void {
@@ -351,15 +346,9 @@ export class ChaosMember {
     return join(this.#disk, "..", "saved");
   }
 
-  /** Resolves after `#classifyExit` has run, because that method started waiting for the exit first. */
-  async #waitForExitClassified({ process }: RunningProcess): Promise<void> {
-    await process.exited;
-  }
-
   #classifyExit(running: RunningProcess, how: number | string): void {
     const { process, launchedMs, asked, isOverdue } = running;
     this.#running = undefined;
-    this.#isPaused = false;
     this.#output = process.output;
     const endedMs = performance.now();
     const { output } = process;

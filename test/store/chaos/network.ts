@@ -5,7 +5,7 @@
  *
  * N1 everything is created inside the namespaces that `scripts/verify/chaos.mjs` created with `unshare`.
  * It disappears with the last process of the run, however that process ended.
- * N2 traffic between members goes through the proxy (peer-proxy.ts). Therefore a member has three
+ * N2 traffic between members goes through a proxy (`PeerRelay`). Therefore a member has three
  * addresses: its own, the proxy's address under which the others know it, and the address from
  * which the proxy connects on its behalf. A cut applies to all three.
  * N3 each member's cable to the bridge may be slow (surroundings/cable.c). Two members have two cables
@@ -13,6 +13,7 @@
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
+import type { PeerRelay } from "@sagong/orchestrator/stores";
 import { compileC } from "./surroundings/compile-c.ts";
 
 const PREFIX = "10.77.0";
@@ -62,8 +63,16 @@ export class ChaosNetwork {
     for (const name of names) this.#attachMember(name, layCable);
   }
 
-  get names(): readonly string[] {
-    return this.#names;
+  /** Makes the relay listen at each member's proxy address. A caller's address tells its name. */
+  async attachRelay(relay: PeerRelay): Promise<void> {
+    for (const to of this.#names) {
+      await relay.listen({ host: this.proxyAddress(to), port: PEER_PORT }, ({ remoteAddress }) => {
+        const from = this.#names.find((name) => this.address(name) === remoteAddress);
+        if (from === undefined) return undefined; // The caller has already hung up.
+        const localAddress = this.callerAddress(from);
+        return { from, to, target: { host: this.address(to), port: PEER_PORT, localAddress } };
+      });
+    }
   }
 
   /** Command prefix that runs a program in the member's namespace. */
@@ -95,13 +104,6 @@ export class ChaosNetwork {
 
   proxyEndpoint(name: string): string {
     return `${this.proxyAddress(name)}:${PEER_PORT}`;
-  }
-
-  /** Name of the member with this address. */
-  nameAt(address: string): string {
-    const name = this.#names.find((candidate) => this.address(candidate) === address);
-    if (name === undefined) throw new Error(`nobody has the address ${address}`);
-    return name;
   }
 
   /** Drops all packets in the given directions only. */

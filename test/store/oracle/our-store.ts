@@ -146,7 +146,7 @@ export class OurStore {
       name,
       endpoint,
       { ...own, ...more(own) },
-      { prefix, onOutput: () => {} },
+      { prefix },
     );
     member.program = PROGRAM;
     this.#processes.add(member);

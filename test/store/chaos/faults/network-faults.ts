@@ -1,7 +1,7 @@
 /**
  * Links that are cut in one or both directions, lose packets, are slow, or are broken at one end
  * only. The kernel cuts links and drops packets (network.ts). The proxy does the rest
- * (peer-proxy.ts).
+ * (`PeerRelay`).
  *
  * Not covered: duplicated and reordered packets. TCP hides both, and the simulator does the same to
  * messages.
