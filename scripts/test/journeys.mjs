@@ -74,6 +74,7 @@ export const JOURNEYS = [
   "test/network/machine-network.test.ts",
   "test/kubernetes/controller-rights.test.ts",
   "test/kubernetes/grpc-js.test.ts",
+  "test/kubernetes/store-faults.test.ts",
   "test/machines/built-images.test.ts",
   "test/machines/service.test.ts",
   "test/network/churn.test.ts",

@@ -35,7 +35,7 @@ export interface ClusterSettings {
   readonly dataDir?: string;
   /**
    * Number of store members: 1, 3 or 5. Default: the existing folder's number, or 1 for a new
-   * folder.
+   * folder. Without a `dataDir`, several members are processes that a test can kill, pause and isolate.
    */
   readonly members?: number;
   /** Number of nodes. Default: the number at the folder's last start, or 1 for a new folder. On Windows, that node is simulated. */
@@ -216,9 +216,6 @@ async function temporaryLocation(
   }: ClusterSettings,
   env: { readonly PATH?: string | undefined },
 ): Promise<ClusterLocation> {
-  if (members !== 1) {
-    throw new ClusterError(`--members ${members}: expected 1 without --data-dir`);
-  }
   if (portOffset !== undefined) {
     throw new ClusterError(
       `--port-offset ${portOffset}: expected --data-dir as well; without it, the system chooses the ports`,
@@ -254,7 +251,9 @@ async function temporaryLocation(
       network,
       containerRuntime: { kind, hostProcesses },
     } as const;
-    return { layout: { ...temporaryLayout(folder.path, options), simulatedNodes }, leave };
+    const memberProcesses = members > 1 ? members : undefined;
+    const layout = { ...temporaryLayout(folder.path, options), simulatedNodes, memberProcesses };
+    return { layout, leave };
   } catch (error) {
     await leave();
     throw error;

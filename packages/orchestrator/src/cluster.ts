@@ -34,6 +34,7 @@ import type { ClusterSnapshot } from "./reset/cluster-snapshot.ts";
 import { Snapshots } from "./reset/snapshots.ts";
 import type { ProgressReporter } from "./run/progress.ts";
 import { type InProcessRun, runSingle } from "./run/run-in-process.ts";
+import type { StoreFaults, StoreMember } from "./testing/stores/stores.ts";
 import {
   runnerTimes,
   type WarningSchedule,
@@ -41,8 +42,11 @@ import {
 } from "./testing/warn-before-timeout.ts";
 import { watchRunner } from "./testing/watch-runner.ts";
 
-/** A running cluster, with the operations that programs and tests need. */
-export interface Cluster {
+/**
+ * A running cluster, with the operations that programs and tests need. The faults of its store need
+ * `members: 3` or 5, and no `dataDir`.
+ */
+export interface Cluster extends StoreFaults {
   /** Path of a kubeconfig file with all rights, for kubectl, helm and client libraries. */
   readonly kubeconfig: string;
   /** Store endpoints for etcdctl and any etcd v3 client: `http://127.0.0.1:…`. */
@@ -201,6 +205,22 @@ class OpenCluster implements Cluster {
     return this.#client;
   }
 
+  get members(): readonly StoreMember[] {
+    return this.#faults("members").members;
+  }
+
+  async leader(options?: Parameters<StoreFaults["leader"]>[0]): Promise<StoreMember> {
+    return this.#faults("leader()").leader(options);
+  }
+
+  async heal(): Promise<void> {
+    await this.#faults("heal()").heal();
+  }
+
+  async setDelay(delayMs: number): Promise<void> {
+    await this.#faults("setDelay()").setDelay(delayMs);
+  }
+
   async apply(
     manifests: ManifestSource | readonly ManifestSource[],
     options?: ApplyOptions,
@@ -284,6 +304,14 @@ class OpenCluster implements Cluster {
         timeoutMs: DIAGNOSIS_MS,
       });
     return warnBeforeTimeout(work, { ...this.#start, timeoutMs, look, say: warn });
+  }
+
+  #faults(caller: string): StoreFaults {
+    const { faults } = this.#running;
+    if (faults) return faults;
+    throw new ClusterError(
+      `${caller}: expected a cluster of startCluster({ members: 3 }), without dataDir`,
+    );
   }
 
   #checkRunning(): void {

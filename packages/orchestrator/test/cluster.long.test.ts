@@ -345,9 +345,7 @@ describe("a persistent cluster", () => {
     await expect(startCluster({ emulatedVersion: "1.33" })).rejects.toThrow(
       "emulatedVersion 1.33: expected 1.34 to",
     );
-    await expect(startCluster({ members: 3 })).rejects.toThrow(
-      "members 3: expected 1 without dataDir",
-    );
+    await expect(startCluster({ members: 2 })).rejects.toThrow("members 2: expected 1, 3 or 5");
   });
 });
 

@@ -142,12 +142,7 @@ export class OurStore {
       ...flags,
     };
     const prefix = mutant === undefined ? [] : ["env", `SAGONG_MUTANT=${mutant}`];
-    const member = new StoreProcess(
-      name,
-      endpoint,
-      { ...own, ...more(own) },
-      { prefix },
-    );
+    const member = new StoreProcess(name, endpoint, { ...own, ...more(own) }, { prefix });
     member.program = PROGRAM;
     this.#processes.add(member);
     return member;

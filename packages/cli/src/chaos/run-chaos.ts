@@ -29,7 +29,7 @@ export async function runChaos(settings: ChaosSettings, io: Io): Promise<ChaosOu
   };
   const storeSettings = { program, electionTimeoutMs: ELECTION_TIMEOUT_MS, onCrash };
   await using stores = await withActivity(io, "Starting three members", () =>
-    openStores(storeSettings, io.env, io.signal),
+    openStores(storeSettings, io.env, { signal: io.signal }),
   );
   // The members keep this process alive. The clients' last timers must not.
   const clock = backgroundClock();

@@ -68,8 +68,8 @@ function isCalledEtcd({ program }: Io): boolean {
 function readPeerRoutes({ env }: Io): (url: string) => string {
   const routes = new URLSearchParams(env["SAGONG_PEER_ROUTES"]?.replaceAll(",", "&"));
   return (url) => {
-    const port = routes.get(URL.parse(url)?.port ?? "");
-    return port ? `http://127.0.0.1:${port}` : url;
+    const { protocol, port = "" } = URL.parse(url) ?? {};
+    return routes.has(port) ? `${protocol}//127.0.0.1:${routes.get(port)}` : url;
   };
 }
 

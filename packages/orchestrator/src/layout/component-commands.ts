@@ -190,6 +190,13 @@ const ELECTION_ARGS = ["--heartbeat-interval=500", "--election-timeout=5000"] as
  */
 const MAX_TXN_OPS = 2_048;
 
+/** The flags that the API server needs of every member. */
+export const STORE_SETTINGS: readonly string[] = [
+  `--max-txn-ops=${MAX_TXN_OPS}`,
+  // Without checkpoints, each restart or new leader gives all events another hour.
+  "--feature-gates=LeaseCheckpoint=true",
+];
+
 export function storeArgs(layout: ClusterLayout, member: MemberLayout): readonly string[] {
   const { clientUrl, secureClientUrl, outer } = member;
   const secureUrls = [secureClientUrl, ...(outer ? [outer.clientUrl] : [])];
@@ -204,9 +211,7 @@ export function storeArgs(layout: ClusterLayout, member: MemberLayout): readonly
     // lost-members.ts decides whether a member of an existing cluster may start without its data.
     `--initial-cluster-state=${layout.hasRun ? "existing" : "new"}`,
     "--initial-cluster-token=sagong",
-    `--max-txn-ops=${MAX_TXN_OPS}`,
-    // Without checkpoints, each restart or new leader gives all events another hour.
-    "--feature-gates=LeaseCheckpoint=true",
+    ...STORE_SETTINGS,
     ...(outer ? [`--listen-metrics-urls=${outer.metricsUrl}`, ...ELECTION_ARGS] : []),
     ...(layout.isKept ? storeTlsArgs(layout) : []),
     `--experimental-transport=${layout.transport}`,
@@ -295,7 +300,7 @@ export function proxyTable({ apiPort }: ClusterLayout): string {
  * Certificate flags of a store member: which clients and peers it trusts, and which may access the
  * control plane's keys.
  */
-function storeTlsArgs(layout: ClusterLayout): readonly string[] {
+export function storeTlsArgs(layout: ClusterLayout): readonly string[] {
   const revocations = join(layout.storePkiDir, REVOCATIONS);
   const { member } = STORE_CERTIFICATES;
   return [

@@ -69,6 +69,8 @@ export interface ClusterLayout {
   readonly logDir: string;
   readonly kubeconfig: string;
   readonly members: readonly MemberLayout[];
+  /** Number of processes that replace the one member of a temporary cluster, for tests with faults. */
+  readonly memberProcesses?: number | undefined;
   /** `name=peerUrl,…`, the format of etcd's --initial-cluster. */
   readonly initialCluster: string;
   readonly apiPort: number;

@@ -93,7 +93,7 @@ export async function runApiServer(
   return startApiServer(
     {
       ...options,
-      storeChannels: store.memoryChannels(),
+      storeChannels: store.channels(),
       pkiDir: layout.pkiDir,
       certSans: layout.certSans,
       kubeconfig: localKubeconfig(layout),

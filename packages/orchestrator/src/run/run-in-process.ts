@@ -37,7 +37,7 @@ import { publishJoinInfo } from "./publish-join-info.ts";
 import { waitForBootstrap, hasLeader, waitForNodesReady, waitForStoreReady } from "./readiness.ts";
 import { renewClusterCertificates } from "./renew-cluster-certificates.ts";
 import type { ClusterDependencies, RunningCluster } from "./running-cluster.ts";
-import { startMembers } from "./start-members.ts";
+import { type StartedMembers, startMembers } from "./start-members.ts";
 import { readStoreTitle } from "./read-store-title.ts";
 import { OWN_MEMBER_TITLE, storeTitle } from "./store-title.ts";
 
@@ -60,6 +60,7 @@ export interface InProcessRun extends RunningCluster, ResetParts {
    * Opens channels to the members, with access to the guarded keys. The caller closes the channels.
    */
   readonly storeChannels: () => readonly Channel[];
+  readonly faults: StartedMembers["faults"];
 }
 
 /** Resolves when all components answer. On failure, stops everything and rejects. */
@@ -86,13 +87,16 @@ export async function runSingle(
   };
   const parts: Closable[] = [{ close: closeLog }];
   const { say } = progress;
+  let faults: StartedMembers["faults"];
+  const canStore = async (): Promise<boolean> =>
+    faults
+      ? faults.leader({ timeoutMs: 0 }).then(Boolean, () => false)
+      : layout.machine === undefined || hasLeader(layout, clock);
   // Components stop in the reverse order of their start: node agents end their pods while the API
   // server can still store their status.
   const close = async (): Promise<void> => {
-    // Without a majority of the machines, nothing can be stored, and each component would wait in
-    // vain.
-    if (layout.machine !== undefined && !(await hasLeader(layout, clock)))
-      await Promise.all(parts.splice(1).map((part) => part.close()));
+    // Without a majority of the members, nothing can be stored, and each component would wait in vain.
+    if (!(await canStore())) await Promise.all(parts.splice(1).map((part) => part.close()));
     for (const part of parts.toReversed()) await part.close();
   };
   try {
@@ -112,6 +116,7 @@ export async function runSingle(
       startMembers(layout, { ...dependencies, ...around }),
     );
     parts.push(store);
+    faults = store.faults;
     if (memberChange)
       await progress.step(`Store (${memberChange.what})`, () => memberChange.apply());
     if (layout.machine !== undefined)
@@ -180,8 +185,9 @@ export async function runSingle(
       agents,
       loops,
       clientUrls: store.clientUrls,
+      faults,
       pids: () => new Map(),
-      storeChannels: () => store.memoryChannels(),
+      storeChannels: () => store.channels(),
       close,
     };
   } catch (error) {

@@ -1,6 +1,6 @@
 /**
- * Starts the store for a single-process cluster. The store is either one in-memory member, or
- * members with data folders that restart after a failure.
+ * Starts the store for a single-process cluster. The store is one in-memory member, processes
+ * that a test can fail, or members with data folders that restart after a failure.
  */
 import { STORE_ROOT } from "@sagong/apiserver/storage";
 import { type Clock, errorText, type Logger } from "@sagong/base";
@@ -12,20 +12,23 @@ import { storeArgs } from "../layout/component-commands.ts";
 import { type ClusterLayout, type MemberLayout, storeAddresses } from "../layout/layout.ts";
 import { whyRestartUnsafe } from "../layout/lost-members.ts";
 import { ClusterError } from "../layout/options.ts";
+import type { StoreFaults } from "../testing/stores/stores.ts";
 import { RestartingStore } from "./restarting-store.ts";
 import type { ClusterDependencies } from "./running-cluster.ts";
 
 export interface StartedMembers {
   /** Client URLs with the ports that the system chose. */
   readonly clientUrls: readonly string[];
-  /** In-process channels, one per member. The caller closes them. */
-  memoryChannels(): readonly Channel[];
+  /** Undefined unless the members are processes of a test. */
+  readonly faults?: StoreFaults;
+  /** Channels with all rights, one per member. The caller closes them. */
+  channels(): readonly Channel[];
   close(): Promise<void>;
 }
 
 export interface MemberDependencies extends Pick<
   ClusterDependencies,
-  "progress" | "obstacle" | "signal"
+  "progress" | "obstacle" | "signal" | "env"
 > {
   readonly clock: Clock;
   readonly logger: Logger;
@@ -36,6 +39,10 @@ export async function startMembers(
   layout: ClusterLayout,
   dependencies: MemberDependencies,
 ): Promise<StartedMembers> {
+  if (layout.memberProcesses !== undefined) {
+    const { startMemberProcesses } = await import("./start-member-processes.ts"); // Few clusters have any.
+    return startMemberProcesses(layout, dependencies);
+  }
   return layout.isKept ? startOnDisk(layout, dependencies) : startInMemory(layout, dependencies);
 }
 
@@ -75,7 +82,7 @@ async function startOnDisk(
   }
   return {
     clientUrls: layout.members.map(({ clientUrl }) => clientUrl),
-    memoryChannels: () => stores.map((store) => store.memoryChannel()),
+    channels: () => stores.map((store) => store.memoryChannel()),
     close,
   };
 }
@@ -108,7 +115,7 @@ async function startInMemory(
   }
   return {
     clientUrls: stores.flatMap(({ clientUrls }) => clientUrls),
-    memoryChannels: () => stores.map((store) => store.memoryChannel()),
+    channels: () => stores.map((store) => store.memoryChannel()),
     close: async () => {
       await Promise.all(stores.map((store) => store.close()));
     },

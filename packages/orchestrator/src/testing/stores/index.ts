@@ -1,6 +1,5 @@
 /** Store members as local processes, with faults. This entry loads nothing of Kubernetes. */
 export { openSelfCleaningFolder } from "../guarded-folder.ts";
-export { findAgreedLeader } from "./agreed-leader.ts";
 export { type Flags, type LaunchOptions, MemberProcess } from "./member-process.ts";
 export { type LinkQuality, PeerRelay, type Route } from "./peer-relay.ts";
 export { planMembers } from "./plan-members.ts";

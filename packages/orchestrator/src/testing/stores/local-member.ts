@@ -66,10 +66,7 @@ export class LocalMember implements StoreMember {
   }
 
   restart(): Promise<void> {
-    return this.#call("restart", async () => {
-      await this.#kill();
-      await this.#start();
-    });
+    return this.#call("restart", () => this.#restart());
   }
 
   pause(): Promise<void> {
@@ -93,7 +90,7 @@ export class LocalMember implements StoreMember {
     return this.#call("heal", async () => {
       await this.#options.network.setIsolated(this.name, false);
       if (this.state === "paused") this.#process.signal("SIGCONT");
-      else if (this.state !== "running") await this.#start();
+      else if (this.state !== "running") await this.#restart();
     });
   }
 
@@ -129,7 +126,8 @@ export class LocalMember implements StoreMember {
     await this.#process.end("SIGKILL");
   }
 
-  async #start(): Promise<void> {
+  async #restart(): Promise<void> {
+    await this.#kill();
     const { launch, flags, clock, onCrash } = this.#options;
     const refusal = `Cannot start ${this.name}`;
     if (await isListening(this.endpoint)) {

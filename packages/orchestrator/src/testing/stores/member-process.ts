@@ -40,7 +40,8 @@ export class MemberProcess {
 
   /** Also true while the process is paused. */
   get isRunning(): boolean {
-    return this.#child?.exitCode === null && this.#child.signalCode === null;
+    const child = this.#child;
+    return child?.pid !== undefined && child.exitCode === null && child.signalCode === null;
   }
 
   get isPaused(): boolean {

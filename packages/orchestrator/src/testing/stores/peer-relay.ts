@@ -53,7 +53,7 @@ export class PeerRelay {
   /** Resolves with the port. `findRoute` returns undefined to refuse a connection. */
   async listen(
     address: { readonly host: string; readonly port: number },
-    findRoute: (caller: Socket) => Route | Promise<Route | undefined>,
+    findRoute: (caller: Socket) => Route | undefined | Promise<Route | undefined>,
   ): Promise<number> {
     const accept = async (caller: Socket): Promise<void> => {
       this.#own(caller);

@@ -13,10 +13,18 @@ import { watchRunner } from "../watch-runner.ts";
 import { findAgreedLeader } from "./agreed-leader.ts";
 import { LocalMember } from "./local-member.ts";
 import { MemberNetwork } from "./member-network.ts";
+import type { Flags } from "./member-process.ts";
 import { checkNumber, checkSettings, planMembers } from "./plan-members.ts";
 import { type StoreMember, type Stores, StoresError, type StoresSettings } from "./stores.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
+
+interface StartOptions {
+  /** Interrupts the start. */
+  readonly signal?: AbortSignal;
+  /** Changes the addresses of each member. */
+  readonly adaptFlags?: (flags: Flags) => Flags;
+}
 
 const ELECTION_TIMEOUT_MS = 1_000;
 const STATUS_TIMEOUT_MS = 1_000;
@@ -40,17 +48,16 @@ export async function startStores(settings: StoresSettings = {}): Promise<Stores
   return stores;
 }
 
-/** `signal` interrupts the start. */
 export async function openStores(
   settings: StoresSettings,
   env: Environment,
-  signal?: AbortSignal,
+  options: StartOptions = {},
 ): Promise<LocalStores> {
   checkSettings(settings);
   for (let attempt = 1; ; attempt++) {
     const stores = new LocalStores(settings);
     try {
-      await stores.start(await openSelfCleaningFolder(env), env, signal);
+      await stores.start(await openSelfCleaningFolder(env), env, options);
       return stores;
     } catch (error) {
       await stores.stop();
@@ -70,7 +77,7 @@ export class LocalStores implements Stores {
   readonly #statusClients = new Map<StoreMember, StoreClient>();
   #network: MemberNetwork | undefined;
   #isStarted = false;
-  #startCrash: Error | undefined;
+  #crash: Error | undefined;
   #stopped: Promise<void> | undefined;
 
   constructor(settings: StoresSettings) {
@@ -83,7 +90,11 @@ export class LocalStores implements Stores {
     return this.#network;
   }
 
-  async start(folder: SelfCleaningFolder, env: Environment, signal?: AbortSignal): Promise<void> {
+  async start(
+    folder: SelfCleaningFolder,
+    env: Environment,
+    { signal, adaptFlags }: StartOptions,
+  ): Promise<void> {
     this.defer(() => folder.remove());
     const { members = 3, electionTimeoutMs = ELECTION_TIMEOUT_MS, program } = this.#settings;
     const command = program === undefined ? ownCommand() : [program].flat();
@@ -92,7 +103,6 @@ export class LocalStores implements Stores {
     const network = await MemberNetwork.open(plans);
     this.#network = network;
     this.defer(() => network.close());
-    await this.setDelay(this.#settings.delayMs ?? 0);
     this.members = plans.map(({ name, clientPort, flags }) => {
       const variables = {
         ...withoutStoreSettings(env),
@@ -104,7 +114,7 @@ export class LocalStores implements Stores {
         name,
         endpoint: `http://127.0.0.1:${clientPort}`,
         flags: {
-          ...flags,
+          ...(adaptFlags?.(flags) ?? flags),
           "election-timeout": electionTimeoutMs,
           "heartbeat-interval": Math.floor(electionTimeoutMs / 10),
           ...this.#settings.flags,
@@ -128,6 +138,7 @@ export class LocalStores implements Stores {
         `Cannot isolate members of ${command[0]}: expected a program that uses HTTP_PROXY for its peers, as etcd does`,
       );
     }
+    await this.setDelay(this.#settings.delayMs ?? 0);
     this.#isStarted = true;
   }
 
@@ -175,8 +186,9 @@ export class LocalStores implements Stores {
   }
 
   #reportCrash(member: StoreMember, error: Error): void {
-    if (!this.#isStarted) this.#startCrash ??= error;
-    else if (this.#settings.onCrash) this.#settings.onCrash(member, error);
+    this.#crash = error;
+    if (!this.#isStarted) return; // The start fails with this error.
+    if (this.#settings.onCrash) this.#settings.onCrash(member, error);
     else process.emitWarning(`The store member ${error.message}`, "SagongWarning");
   }
 
@@ -184,7 +196,8 @@ export class LocalStores implements Stores {
     const endMs = this.#clock.monotonicMs() + timeoutMs;
     for (;;) {
       if (this.#stopped) throw new StoresError("The store is stopped");
-      if (this.#startCrash) throw this.#startCrash;
+      const isHopeless = this.members.filter(({ state }) => state !== "crashed").length < needed;
+      if (this.#crash && isHopeless) throw this.#crash;
       const answers = await Promise.all(this.members.map((member) => this.#ask(member)));
       const views = answers.map((answer) => (typeof answer === "string" ? undefined : answer));
       const leader = this.members[findAgreedLeader(views, needed) ?? -1];
