@@ -16,6 +16,7 @@ function setup({ leaderId }: { leaderId: bigint | undefined } = { leaderId: 1n }
   const listeners = new Set<(status: RaftStatus) => void>();
   const state = {
     leaderId,
+    boundTerm: 1 as number | undefined,
     commitIndex: 5,
     appliedIndex: 5,
     lastSliceMs: -Infinity,
@@ -37,6 +38,7 @@ function setup({ leaderId }: { leaderId: bigint | undefined } = { leaderId: 1n }
       const { memberId, firstSequence, requests } = RequestBatch.decode(data);
       expect(memberId).toBe(1n);
       proposed.push(requests.map((_, i) => firstSequence + i));
+      return state.boundTerm;
     },
     status,
     onLeaderChange: (listener: (status: RaftStatus) => void) => {
@@ -165,6 +167,34 @@ describe("Proposals", () => {
     await a;
   });
 
+  it("onApplied() proposes a batch again once a later term shows that it is lost", () => {
+    const { proposals, proposed, state, endTurn } = setup();
+    for (const term of [1, 1, undefined, 2]) {
+      state.boundTerm = term;
+      void proposals.propose(REQUEST);
+      endTurn();
+    }
+    proposals.complete(101, "applied");
+    proposals.onApplied(1);
+    expect(proposed).toHaveLength(4);
+    proposals.onApplied(2);
+    expect(proposed.slice(4)).toEqual([[100]]);
+  });
+
+  it("onSnapshot() keeps a batch that the snapshot may contain from being proposed again", async () => {
+    const { proposals, proposed, state, endTurn } = setup();
+    const [past] = [1, 2, 3].map((term) => {
+      state.boundTerm = term;
+      const refusal = captureRefusal(proposals.propose(REQUEST));
+      endTurn();
+      return refusal;
+    });
+    proposals.onSnapshot(2);
+    proposals.onApplied(4);
+    expect(await past).toMatch("request timed out");
+    expect(proposed.slice(3)).toEqual([[102]]);
+  });
+
   it("propose() uses etcd's timeout messages, including the message for a leader change", async () => {
     const { proposals, clock, leaderChanges, endTurn } = setup();
     const lost = captureRefusal(proposals.propose(REQUEST));
@@ -186,10 +216,10 @@ describe("Proposals", () => {
 
   it("propose() drops a request that timed out while it waited for a leader", async () => {
     const { proposals, proposed, clock, leaderChanges, endTurn } = setup({ leaderId: undefined });
-    const lost = captureRefusal(proposals.propose(REQUEST));
+    const lost = Promise.resolve(proposals.propose(REQUEST));
     endTurn();
     clock.advance(7_000);
-    expect(await lost).toMatch("request timed out");
+    await expect(lost).rejects.toMatchObject({ code: "timeout", isNotApplied: true });
     leaderChanges(2n);
     expect(proposed).toEqual([]);
   });

@@ -5,8 +5,9 @@
  * their maximum number and their timeouts. It does not know the content of requests or results.
  *
  * - While there is no leader, batches wait here. They are proposed to the next leader in order.
- * - A batch is never proposed twice. It may be committed although this member has not learned about
- *   it, so a second copy could be applied twice. Its clients get a timeout, as in etcd.
+ * - Raft binds a batch to one term. If the batch has not appeared when an entry of a later term is
+ *   applied, it is lost for good, and only then is it proposed again. If a snapshot may contain the
+ *   batch, its fate is unknown, and its clients get a timeout, as in etcd.
  * - A batch that may be among the committed entries gets no timeout while the member keeps applying
  *   them. A client would gain nothing from an unknown outcome, and has its own deadline.
  *
@@ -45,8 +46,9 @@ interface Batch {
   readonly startedMs: number;
   /** The id after the last request of the batch. */
   endId: number;
-  /** The encoded batch while it waits for a leader. */
-  data: Uint8Array | undefined;
+  readonly requests: readonly EncodedRequest[];
+  /** The only term in which the batch can be applied. Undefined if it waits here, or if that is unknown. */
+  term: number | undefined;
   /** The commit index at the batch's timeout. */
   overdueIndex?: number;
 }
@@ -70,7 +72,7 @@ export class Proposals<Result, Response> {
   readonly #pending: SequenceTable<Deferred<Response>>;
   /** Batches with unanswered requests, in order. */
   #batches: Batch[] = [];
-  /** Batches that were never proposed because there is no leader, in order. */
+  /** Batches that raft does not have and that wait for a leader, in order. */
   #waiting: Batch[] = [];
   /** Requests of the batch that is being collected. */
   #gathered: EncodedRequest[] = [];
@@ -86,6 +88,7 @@ export class Proposals<Result, Response> {
   /** The time when the current leader was first seen, for etcd's more specific timeout message. */
   #leaderSinceMs = Number.NEGATIVE_INFINITY;
   #leaderId: bigint | undefined;
+  #appliedTerm = 0;
   readonly #unsubscribe: () => void;
   readonly #flush = (): void => {
     this.#isFlushing = false;
@@ -133,6 +136,29 @@ export class Proposals<Result, Response> {
     return true;
   }
 
+  /** Called after the results of entries up to one of `term`. Proposes lost batches again. */
+  onApplied(term: number): void {
+    if (term === this.#appliedTerm) return;
+    this.#appliedTerm = term;
+    for (const batch of this.#batches) {
+      if (batch.term === undefined || batch.term >= term) continue;
+      batch.term = undefined;
+      if (this.#closed) this.#rejectBatch(batch, this.#closed);
+      else if (this.#pending.get(batch.firstId)) this.#waiting.push(batch);
+    }
+    this.#waiting.sort((a, b) => a.firstId - b.firstId);
+    this.#proposeWaiting();
+  }
+
+  /** Called when a snapshot has replaced the entries up to one of `term`. Their results never come. */
+  onSnapshot(term: number): void {
+    for (const batch of this.#batches) {
+      if (batch.term === undefined || batch.term > term) continue;
+      if (batch.term < term) this.#rejectBatch(batch, new StoreError("timeoutLeaderFailed"));
+      batch.term = undefined;
+    }
+  }
+
   /**
    * Called when this member has been removed, and so would not see the results of new proposals.
    * Clients are told that nothing was proposed, so that they try another member. Earlier proposals
@@ -167,7 +193,13 @@ export class Proposals<Result, Response> {
     }
     const firstId = this.#pending.nextId;
     const startedMs = this.#options.clock.monotonicMs();
-    const batch: Batch = { firstId, startedMs, endId: firstId, data: undefined };
+    const batch: Batch = {
+      firstId,
+      startedMs,
+      endId: firstId,
+      requests: this.#gathered,
+      term: undefined,
+    };
     this.#gathering = batch;
     this.#dropAnswered();
     this.#batches.push(batch);
@@ -200,32 +232,22 @@ export class Proposals<Result, Response> {
   #proposeGathered(): void {
     const batch = this.#gathering;
     if (!batch) return;
-    const { memberId } = this.#options;
-    const data = encodeBatch(
-      { memberId, firstSequence: batch.firstId },
-      this.#gathered,
-      this.#buffer,
-    );
     this.#gathering = undefined;
     this.#gathered = [];
     this.#gatheredBytes = 0;
-    this.#proposeBatch(batch, data);
+    this.#proposeBatch(batch);
   }
 
-  #proposeBatch(batch: Batch, data: Uint8Array): void {
+  #proposeBatch(batch: Batch): void {
     // The batch waits behind other waiting batches, to keep the order of requests.
-    if (this.#waiting.length > 0) return this.#queueUntilLeader(batch, data);
+    if (this.#waiting.length > 0) return void this.#waiting.push(batch);
+    const origin = { memberId: this.#options.memberId, firstSequence: batch.firstId };
     try {
-      this.#options.raft.propose(data);
+      batch.term = this.#options.raft.propose(encodeBatch(origin, batch.requests, this.#buffer));
     } catch (error) {
-      if (this.#options.isRetryable(error)) return this.#queueUntilLeader(batch, data);
-      this.#rejectBatch(batch, new StoreError("tooManyRequests", { cause: error }));
+      if (this.#options.isRetryable(error)) this.#waiting.push(batch);
+      else this.#rejectBatch(batch, new StoreError("tooManyRequests", { cause: error }));
     }
-  }
-
-  #queueUntilLeader(batch: Batch, data: Uint8Array): void {
-    batch.data = data.slice(); // The next batch will overwrite this memory.
-    this.#waiting.push(batch);
   }
 
   #rejectBatch({ firstId, endId }: Batch, error: Error): void {
@@ -237,14 +259,13 @@ export class Proposals<Result, Response> {
       this.#leaderId = status.leaderId;
       if (status.leaderId !== undefined) this.#leaderSinceMs = this.#options.clock.monotonicMs();
     }
-    if (status.leaderId === undefined || this.#waiting.length === 0) return;
+    if (status.leaderId !== undefined) this.#proposeWaiting();
+  }
+
+  #proposeWaiting(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const batch of waiting) {
-      const { data } = batch;
-      batch.data = undefined;
-      if (data !== undefined) this.#proposeBatch(batch, data);
-    }
+    for (const batch of waiting) this.#proposeBatch(batch);
   }
 
   #expire(): void {
@@ -267,8 +288,9 @@ export class Proposals<Result, Response> {
       }
       this.#batches.shift();
       // The batch must not be proposed to a later leader.
-      if (this.#waiting[0] === batch) this.#waiting.shift();
-      this.#rejectBatch(batch, this.#timeoutError(startedMs));
+      const isNotApplied = this.#waiting[0] === batch;
+      if (isNotApplied) this.#waiting.shift();
+      this.#rejectBatch(batch, this.#timeoutError(startedMs, isNotApplied));
     }
   }
 
@@ -276,9 +298,9 @@ export class Proposals<Result, Response> {
    * Returns etcd's timeout error. Like etcd, it blames the previous leader's failure if the request
    * began at most two election timeouts before the current leader was seen.
    */
-  #timeoutError(startedMs: number): StoreError {
+  #timeoutError(startedMs: number, isNotApplied: boolean): StoreError {
     const lostMs = this.#leaderSinceMs - 2 * this.#options.electionTimeoutMs;
     const leaderFailed = startedMs > lostMs && startedMs < this.#leaderSinceMs;
-    return new StoreError(leaderFailed ? "timeoutLeaderFailed" : "timeout");
+    return new StoreError(leaderFailed ? "timeoutLeaderFailed" : "timeout", { isNotApplied });
   }
 }

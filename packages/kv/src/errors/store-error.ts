@@ -7,10 +7,13 @@ import { ETCD_ERRORS, type EtcdErrorCode, type EtcdErrorStatus } from "./etcd-er
 export class StoreError extends Error {
   override readonly name: string = "StoreError";
   readonly code: EtcdErrorCode;
+  /** Whether the write will never be applied, although `code` leaves that open. */
+  readonly isNotApplied: boolean;
 
-  constructor(code: EtcdErrorCode, options?: ErrorOptions) {
+  constructor(code: EtcdErrorCode, options?: ErrorOptions & { readonly isNotApplied?: boolean }) {
     super(`etcdserver: ${ETCD_ERRORS[code][1]}`, options);
     this.code = code;
+    this.isNotApplied = options?.isNotApplied ?? false;
   }
 
   get status(): EtcdErrorStatus {

@@ -195,7 +195,9 @@ function observeApply(
         slow.write({ kind: request.kind, request: request.value, tookMs });
     },
     onMembers: (changes) => membership.onApplied(changes),
+    onSnapshot: (term) => consensus.proposals.onSnapshot(term),
     onApplied: (index) => {
+      consensus.proposals.onApplied(state.machine.appliedTerm);
       upkeep.onApplied();
       integrity.onApplied();
       follower.onApplied();

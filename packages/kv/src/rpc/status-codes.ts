@@ -1,13 +1,15 @@
 /** Maps errors to gRPC statuses. Clients compare the texts, so they are passed on unchanged. */
 import { errorText } from "@sagong/base";
 import { MessageDecodeError, RpcError, StatusCode } from "@sagong/rpc";
+import { NOT_APPLIED_TRAILER } from "../errors/etcd-errors.ts";
 import { StoreError } from "../errors/store-error.ts";
 
 /** Returns the error for the client. Unexpected errors become Unknown, as in etcd. */
 export function toRpcError(error: unknown): RpcError {
   if (error instanceof RpcError) return error;
   if (error instanceof StoreError) {
-    return new RpcError(StatusCode[error.status], error.message, { cause: error });
+    const trailers = error.isNotApplied ? { [NOT_APPLIED_TRAILER]: "true" } : {};
+    return new RpcError(StatusCode[error.status], error.message, { cause: error, trailers });
   }
   if (error instanceof MessageDecodeError) {
     return new RpcError(StatusCode.internal, error.message, { cause: error });

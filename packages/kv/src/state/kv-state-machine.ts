@@ -77,6 +77,8 @@ interface ApplyObserver {
   onMembers(changes: readonly MemberChange[]): void;
   /** Called after each request, with the time that it took. */
   onRequest?(request: InternalRequest, result: ApplyResult, seconds: number): void;
+  /** Called before `onApplied` if a snapshot has replaced the entries up to one of `term`. */
+  onSnapshot?(term: number): void;
   /** Called after each batch. `index` is that of the last entry. */
   onApplied(index: number): void;
 }
@@ -312,6 +314,7 @@ export class KvStateMachine implements StateMachine {
     this.#term = metadata.term;
     store.phase.endReplacement();
     watchable.resyncAll();
+    this.#observer?.onSnapshot?.(metadata.term);
     this.#observer?.onMembers([]);
     this.#observer?.onApplied(this.#index);
   }

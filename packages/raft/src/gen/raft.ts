@@ -85,6 +85,7 @@ export interface ExchangeAck {
   readonly removed: boolean;
   readonly resumesImages: boolean;
   readonly description: Uint8Array;
+  readonly bindsProposals: boolean;
 }
 
 function createExchangeAck(fields: Partial<ExchangeAck> = {}): ExchangeAck {
@@ -92,6 +93,7 @@ function createExchangeAck(fields: Partial<ExchangeAck> = {}): ExchangeAck {
     removed: fields.removed ?? false,
     resumesImages: fields.resumesImages ?? false,
     description: fields.description ?? EMPTY_BYTES,
+    bindsProposals: fields.bindsProposals ?? false,
   };
 }
 
@@ -99,22 +101,25 @@ function writeExchangeAck(message: ExchangeAck, writer: Writer): void {
   if (message.removed) { writer.uint32(8); writer.bool(message.removed); }
   if (message.resumesImages) { writer.uint32(16); writer.bool(message.resumesImages); }
   if (message.description.length > 0) { writer.uint32(26); writer.bytes(message.description); }
+  if (message.bindsProposals) { writer.uint32(32); writer.bool(message.bindsProposals); }
 }
 
 function readExchangeAck(reader: Reader, end: number): ExchangeAck {
   let removed_: boolean = false;
   let resumesImages_: boolean = false;
   let description_: Uint8Array = EMPTY_BYTES;
+  let bindsProposals_: boolean = false;
   while (reader.position < end) {
     const tag = reader.tag();
     switch (tag) {
       case 8: removed_ = reader.bool(); break;
       case 16: resumesImages_ = reader.bool(); break;
       case 26: description_ = reader.bytes(); break;
+      case 32: bindsProposals_ = reader.bool(); break;
       default: reader.skip(tag);
     }
   }
-  return { removed: removed_, resumesImages: resumesImages_, description: description_ };
+  return { removed: removed_, resumesImages: resumesImages_, description: description_, bindsProposals: bindsProposals_ };
 }
 
 export const ExchangeAck: MessageType<ExchangeAck> = messageType("sagong.raft.ExchangeAck", {

@@ -226,31 +226,19 @@ describe("a follower", () => {
     await node.close();
   });
 
-  it("forwards another follower's proposal to the next leader, but only once", async () => {
+  it("passes no proposal on to a later term, neither its own nor a forwarded one", async () => {
     const { node, peers, receive } = await start([1n, 2n, 3n]);
-    const proposed = (): Message[] => peers.sent.filter(({ kind }) => kind === "propose");
-    receive({ ...forwardedProposal("late"), from: 3n });
+    receive(heartbeat);
+    await vi.waitFor(() => expect(node.status().leaderId).toBe(2n));
+    node.propose(bytes("own"));
     receive({ ...heartbeat, from: 3n, term: 2 });
-    await vi.waitFor(() => expect(proposed()).toHaveLength(1));
-    expect(proposed()).toEqual([{ ...forwardedProposal("late"), from: 1n, to: 3n, term: 2 }]);
-    receive({ ...heartbeat, term: 3 });
-    await vi.waitFor(() => expect(node.status().leaderId).toBe(2n));
-    node.propose(bytes("next"));
-    await vi.waitFor(() => expect(proposed()).toHaveLength(2));
-    expect(proposed()[1]).toEqual({ ...forwardedProposal("next"), from: 1n, to: 2n, term: 3 });
-    await node.close();
-  });
-
-  it("drops proposals after five seconds without a leader", async () => {
-    const { node, peers, clock, receive } = await start([1n, 2n, 3n]);
-    receive(forwardedProposal("given up"));
-    clock.advance(6_000);
-    receive({ ...heartbeat, term: 1_000 });
-    await vi.waitFor(() => expect(node.status().leaderId).toBe(2n));
-    node.propose(bytes("new"));
+    receive(forwardedProposal("late"));
+    await vi.waitFor(() => expect(node.status().leaderId).toBe(3n));
+    // These peers do not declare that they bind proposals to terms.
+    expect(node.propose(bytes("next"))).toBeUndefined();
     const proposed = (): Message[] => peers.sent.filter(({ kind }) => kind === "propose");
     await vi.waitFor(() => expect(proposed()).toHaveLength(1));
-    expect(proposed()[0]).toMatchObject({ data: [encodeProposals([bytes("new")])] });
+    expect(proposed()).toEqual([{ ...forwardedProposal("next"), from: 1n, to: 3n, term: 2 }]);
     await node.close();
   });
 
@@ -288,32 +276,6 @@ describe("a follower", () => {
     isIdle = false;
     await append(4);
     expect(machine.appliedIndex).toBe(4);
-    await node.close();
-  });
-
-  it("buffers proposals while there is no leader, and sends them to the next leader", async () => {
-    const { node, peers, receive } = await start([1n, 2n, 3n]);
-    receive(heartbeat);
-    await vi.waitFor(() => expect(node.status().leaderId).toBe(2n));
-    node.propose(bytes("x"));
-    // In the same turn, a vote request of a later term makes the member lose its leader.
-    receive({
-      kind: "vote",
-      from: 3n,
-      to: 1n,
-      term: 2,
-      lastIndex: 0,
-      lastTerm: 0,
-      transfer: true,
-      commit: 0,
-      commitTerm: 0,
-    });
-    await vi.waitFor(() => expect(node.status().leaderId).toBeUndefined());
-    expect(peers.sent.some(({ kind }) => kind === "propose")).toBe(false);
-    receive({ ...heartbeat, from: 3n, term: 2 });
-    await vi.waitFor(() =>
-      expect(peers.sent).toContainEqual(expect.objectContaining({ kind: "propose", to: 3n })),
-    );
     await node.close();
   });
 });

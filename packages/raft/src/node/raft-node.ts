@@ -22,10 +22,13 @@ export interface RaftNode {
    * followers forward theirs to the leader. Acceptance promises nothing: the entry may still be
    * lost with its leader, so the owner waits for it in `StateMachine.apply` with a timeout. Throws
    * `ProposalRefusedError` at once if the proposal cannot be accepted (no leader, too many bytes
-   * waiting, node closed). During a leadership transfer the proposal waits for the new leader.
-   * Copies `data`.
+   * waiting, node closed). Copies `data`.
+   *
+   * Returns the only term in which the proposal can enter the log. Once an entry of a later term is
+   * applied, a proposal that has not appeared is lost for good. Returns undefined if the leader runs
+   * version 0.3.0, which may pass the proposal on.
    */
-  propose(data: Uint8Array): void;
+  propose(data: Uint8Array): number | undefined;
   /**
    * Resolves with a read index. Once a state machine has applied that index, it can serve a
    * linearizable read (thesis §6.4, ReadIndex with a quorum round). Calls in the same turn share

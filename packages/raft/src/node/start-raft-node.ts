@@ -181,17 +181,20 @@ class Node implements RaftNode, MemberHost {
     this.wake();
   }
 
-  propose(data: Uint8Array): void {
+  propose(data: Uint8Array): number | undefined {
     if (this.#isStopped) throw new ProposalRefusedError("closed", "this member is closed");
-    const { leader } = this.raw.raft;
+    const { leader, term } = this.raw.raft;
     if (leader === undefined) {
       throw new ProposalRefusedError("no-leader", "there is no leader to propose to");
     }
     if (leader !== this.options.nodeId && !this.dependencies.transport.isReachable(leader)) {
       throw new ProposalRefusedError("no-leader", "the leader cannot be reached");
     }
+    this.#proposals.enterTerm(term);
     this.#proposals.add(data);
     this.#wakeSoon();
+    const { transport } = this.dependencies;
+    return leader === this.options.nodeId || transport.bindsProposals?.(leader) ? term : undefined;
   }
 
   proposeChange(change: MemberChange, context: Uint8Array): void {
@@ -370,18 +373,21 @@ class Node implements RaftNode, MemberHost {
    * Hands waiting proposals to the core. A leader's own proposals wait while its disk writes, and
    * form the next batch. If that write is late, the proposals stop waiting, because the followers
    * can commit them without the leader's disk. A follower forwards its proposals at once, in one
-   * message per turn. Proposals also wait during a leadership transfer or an election, or while
-   * followers are far behind. A proposal always leaves the queue when it is sent, so it is in one
+   * message per turn. Proposals also wait during a leadership transfer, or while followers are far
+   * behind. A proposal always leaves the queue when it is sent, so it is in one
    * place at a time and in at most one log entry.
    */
   #feedProposals(): void {
     const { raft } = this.raw;
+    this.#proposals.enterTerm(raft.term);
     const { bytes } = this.#proposals;
     if (bytes === 0) return;
     if (raft.role === "leader" && this.disk.isBusy && !isLogSlow(this.#diskWatch)) return;
     const refusal = raft.refusalOf(bytes);
     if (refusal === "no-leader") return this.#proposals.onNoLeader();
     this.#proposals.onLeader();
+    // The successor of a removed leader has a later term. It gets an empty message, and campaigns.
+    if (raft.leader === undefined) this.#proposals.clear();
     if (refusal === undefined) this.raw.propose(this.#proposals.take());
   }
 
@@ -425,15 +431,15 @@ class Node implements RaftNode, MemberHost {
   }
 
   /**
-   * Queues forwarded proposals for the current leader. The follower sent them only once, to the
-   * leader that it knew. If this member no longer leads, it forwards the proposals to the new
-   * leader. The core sees the message without the proposals.
+   * Queues forwarded proposals if this member leads the term in which they were sent. Otherwise
+   * they are dropped, and their owner proposes them again. The core sees the message without the proposals.
    */
   #queueForwarded(message: Propose): void {
     const { role, term } = this.raw.raft;
     this.#notices.onForwarded();
     this.raw.raft.replication.markActive(message.from);
-    this.#proposals.addForwarded(message);
+    this.#proposals.enterTerm(term);
+    if (role === "leader" && message.term === term) this.#proposals.addForwarded(message);
     const isLeading = role === "leader" && message.term <= term;
     if (!isLeading) this.raw.step({ ...message, data: [] });
   }

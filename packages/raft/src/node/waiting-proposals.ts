@@ -1,7 +1,7 @@
 /**
  * Queues proposals that wait for the disk, a leader or followers. Holds both this member's own
  * proposals and forwarded ones. The queue's size is limited. Without a leader, the proposals are
- * dropped after a while.
+ * dropped after a while. They never outlast their term, so that their owner can learn their fate.
  */
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { ProposalRefusedError } from "../core/errors.ts";
@@ -24,6 +24,7 @@ export interface WaitingProposalsDependencies {
 export class WaitingProposals {
   readonly #dependencies: WaitingProposalsDependencies;
   readonly #queue = new ProposalQueue();
+  #term = 0;
   /** Set while proposals wait because there is no leader. */
   #leaderlessSinceMs: number | undefined;
 
@@ -33,6 +34,14 @@ export class WaitingProposals {
 
   get bytes(): number {
     return this.#queue.bytes;
+  }
+
+  /** Drops the proposals of earlier terms. */
+  enterTerm(term: number): void {
+    if (term === this.#term) return;
+    this.#term = term;
+    this.onLeader();
+    this.clear();
   }
 
   /** Throws `ProposalRefusedError` if too many bytes are waiting. */

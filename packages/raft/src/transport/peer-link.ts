@@ -58,6 +58,8 @@ const RETRY: BackoffPolicy = { firstMs: 20, maxMs: 250 };
 const FAILURES_TOLD_MIN = 8;
 
 export class PeerLink {
+  /** What the peer has declared for the current streams. */
+  bindsProposals = false;
   readonly #options: PeerLinkOptions;
   readonly #dependencies: PeerLinkDependencies;
   readonly #closing = new AbortController();
@@ -191,6 +193,7 @@ export class PeerLink {
         if (check && !ack.removed) await check.accept(ack.description);
         if (over.signal.aborted) return;
         if (ack.removed) return this.#dependencies.onRemoved();
+        this.bindsProposals = ack.bindsProposals;
         if (unanswered.delete(stream) && unanswered.size === 0) this.#onConnected(over.signal);
       }
     };

@@ -136,7 +136,12 @@ describe("RpcTransport, receiving", () => {
     const { responses } = exchange({ from: REMOVED, url: "http://127.0.0.1:9" });
     expect(await responses.next()).toEqual({
       done: false,
-      value: { removed: true, resumesImages: true, description: new Uint8Array() },
+      value: {
+        removed: true,
+        resumesImages: true,
+        bindsProposals: true,
+        description: new Uint8Array(),
+      },
     });
     expect((await responses.next()).done).toBe(true);
   });

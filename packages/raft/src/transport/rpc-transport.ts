@@ -219,6 +219,10 @@ export class RpcTransport implements Transport {
     return this.#links.get(peer)?.link.isConnected ?? false;
   }
 
+  bindsProposals(peer: NodeId): boolean {
+    return this.#links.get(peer)?.link.bindsProposals ?? false;
+  }
+
   reachableSinceMs(peer: NodeId): number | undefined {
     return this.#links.get(peer)?.link.connectedSinceMs;
   }
@@ -278,7 +282,7 @@ export class RpcTransport implements Transport {
         call.signal.addEventListener("abort", () => this.#receiver?.streamEnded?.());
         if (!this.#receiver?.isRemoved(from)) this.#connectUnknownPeer({ nodeId: from, url });
         first = false;
-        yield { removed, resumesImages: true, description: own };
+        yield { removed, resumesImages: true, bindsProposals: true, description: own };
         if (removed) return;
       } else if (clusterId !== 0n) {
         this.#checkCluster(clusterId); // Only the first batch of a stream has to name the cluster.
@@ -286,7 +290,12 @@ export class RpcTransport implements Transport {
       for (const wire of messages) {
         if (this.#deliver(wire) || !this.#receiver?.mayLeave(wire.from)) continue;
         // The member was removed after its stream began.
-        yield { removed: true, resumesImages: true, description: EMPTY_BYTES };
+        yield {
+          removed: true,
+          resumesImages: true,
+          bindsProposals: true,
+          description: EMPTY_BYTES,
+        };
         return;
       }
     }

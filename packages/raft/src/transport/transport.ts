@@ -15,6 +15,8 @@ export interface Transport {
   setPeers(peers: readonly PeerAddress[]): void;
   /** False while messages to that peer would be dropped. */
   isReachable(peer: NodeId): boolean;
+  /** Whether the peer appends proposals only in the term in which they were sent. Default: false. */
+  bindsProposals?(peer: NodeId): boolean;
   /** Monotonic time since which the peer has been reachable, or undefined if it is unreachable. */
   reachableSinceMs(peer: NodeId): number | undefined;
   /** The time that a living peer needs to replace a broken connection. Default: 0. */

@@ -68,17 +68,9 @@ export const KV_MUTANTS: readonly Mutant[] = [
     file: `${KV}/consensus/proposals.ts`,
     edits: [
       {
-        find: "this.#options.raft.propose(data);",
-        replace: "this.#options.raft.propose(data);\n            batch.data = data.slice();",
-      },
-      {
-        find: "if (status.leaderId === undefined || this.#waiting.length === 0)",
-        replace: "if (status.leaderId === undefined)",
-      },
-      {
-        find: "const waiting = this.#waiting;",
+        find: "if (status.leaderId !== undefined) this.#proposeWaiting();",
         replace:
-          "this.#dropAnswered();\n        const waiting = this.#batches.filter((one) => one.data !== undefined);",
+          "if (status.leaderId !== undefined) { this.onApplied(status.term); this.#proposeWaiting(); }",
       },
     ],
     expects: ["linearizable"],
