@@ -38,6 +38,7 @@ export const JOURNEYS = [
   "test/kubernetes/helm-workloads.test.ts",
   "test/store/chaos-verdicts.test.ts",
   "test/store/patroni.test.ts",
+  "test/store/client-faults.test.ts",
   "test/machines/shop.test.ts",
   "test/fuzz/fuzz.test.ts",
   "test/kubernetes/mcp.test.ts",

@@ -51,11 +51,27 @@ describe("put() of a client with several members", () => {
     async (message) => {
       const [first, second] = [mockMember(unavailable(message)), mockMember(answerPut)];
       const client = createEtcdClient({ channels: [first.channel, second.channel] }, { clock });
-      await expect(client.put({ key: encodeUtf8("a") })).rejects.toThrow(message);
+      const put = client.put({ key: encodeUtf8("a") });
+      await expect(put).rejects.toMatchObject({ message, mayHaveHappened: true });
       expect([first.counted.puts, second.counted.puts]).toEqual([1, 0]);
       await client.close();
     },
   );
+
+  it.each([
+    { texts: ["etcdserver: too many requests"], mayHaveHappened: false },
+    { texts: ["etcdserver: mvcc: database space exceeded"], mayHaveHappened: true },
+    { texts: ["Connection dropped", "etcdserver: too many requests"], mayHaveHappened: true },
+  ])("has a verdict on all its attempts: $texts", async ({ texts, mayHaveHappened }) => {
+    const channels = texts.map((text) => {
+      const code = text.startsWith("etcd") ? StatusCode.resourceExhausted : StatusCode.unavailable;
+      return mockMember(() => Promise.reject(new RpcError(code, text))).channel;
+    });
+    const client = createEtcdClient({ channels }, { clock });
+    const put = client.put({ key: encodeUtf8("a") }, { isRepeatable: true });
+    await expect(put).rejects.toMatchObject({ message: texts.at(-1), mayHaveHappened });
+    await client.close();
+  });
 
   it("is not retried if the channel is closed while it is in flight", async () => {
     const [first, second] = [mockMember(neverResolve), mockMember(answerPut)];

@@ -80,19 +80,21 @@ export class Queue {
   }
 
   /**
-   * Resolves when all older keys have been deleted. The caller must check whether `place` itself
-   * still exists. `check` sees each key that the call waits for, and may throw.
+   * Resolves when all older keys have been deleted, with a revision at which `place` is first.
+   * Resolves with undefined if `place` is gone, too. `check` sees each key that the call waits for,
+   * and may throw.
    */
-  async waitUntilFirst({ revision }: QueueEntry, check?: (key: KeyValue) => void): Promise<void> {
+  async waitUntilFirst(
+    { revision }: QueueEntry,
+    check?: (key: KeyValue) => void,
+  ): Promise<number | undefined> {
     for (;;) {
-      const { kvs, header } = await this.#oldestOrNewest(SortOrder.DESCEND, revision - 1);
-      const [before] = kvs;
-      if (!before) return;
+      const { kvs, header } = await this.#oldestOrNewest(SortOrder.DESCEND, 2, revision);
+      const seen = header?.revision ?? 0;
+      const before = kvs.find(({ createRevision }) => createRevision < revision);
+      if (!before) return kvs.length > 0 ? seen : undefined;
       check?.(before);
-      await this.#next(
-        { key: before.key, startRevision: (header?.revision ?? 0) + 1 },
-        EventType.DELETE,
-      );
+      await this.#next({ key: before.key, startRevision: seen + 1 }, EventType.DELETE);
     }
   }
 
@@ -110,7 +112,7 @@ export class Queue {
     readonly header: ResponseHeader | undefined;
     readonly kv: KeyValue | undefined;
   }> {
-    const { header, kvs } = await this.#oldestOrNewest(SortOrder.ASCEND);
+    const { header, kvs } = await this.#oldestOrNewest(SortOrder.ASCEND, 1);
     return { header, kv: kvs[0] };
   }
 
@@ -140,7 +142,7 @@ export class Queue {
     return id;
   }
 
-  #oldestOrNewest(sortOrder: number, maxCreateRevision = 0) {
+  #oldestOrNewest(sortOrder: number, limit: number, maxCreateRevision = 0) {
     return this.#store.range(
       {
         key: this.#prefix,
@@ -148,7 +150,7 @@ export class Queue {
         sortTarget: SortTarget.CREATE,
         sortOrder,
         maxCreateRevision,
-        limit: 1,
+        limit,
       },
       { signal: this.#signal },
     );

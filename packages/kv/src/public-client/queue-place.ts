@@ -171,14 +171,14 @@ export async function acquireQueuePosition<Kind extends HeldQueuePosition>(
     const queue = new Queue(client, prefix, waiting, Infinity);
     const place = await queue.join(lease.id, value);
     held = make({ client, place, lease, isOwnLease });
-    if (waits) await queue.waitUntilFirst(place, refuseForeign);
-    const { kv: first, header } = await queue.first();
-    if (first?.createRevision === place.revision) {
-      void held.followKey(prefix, header?.revision ?? place.revision, clock);
+    const seen = waits
+      ? await queue.waitUntilFirst(place, refuseForeign)
+      : await seeFirst(queue, place, refuseForeign);
+    if (seen !== undefined) {
+      void held.followKey(prefix, seen, clock);
       return held;
     }
     if (waits) throw new LostError(`Cannot hold "${name}": its key ${held.key} was deleted`);
-    if (first) refuseForeign(first);
   } catch (error) {
     const cause: unknown = waiting.aborted ? waiting.reason : error;
     // Ignore cleanup errors: the key disappears with its lease anyway, and the caller needs the
@@ -189,5 +189,17 @@ export async function acquireQueuePosition<Kind extends HeldQueuePosition>(
     timer?.cancel();
   }
   await held.release();
+  return undefined;
+}
+
+/** Like `Queue.waitUntilFirst`, but resolves with undefined instead of waiting. */
+async function seeFirst(
+  queue: Queue,
+  place: JoinResult,
+  check: (key: KeyValue) => void,
+): Promise<number | undefined> {
+  const { kv: first, header } = await queue.first();
+  if (first?.createRevision === place.revision) return header?.revision ?? place.revision;
+  if (first) check(first);
   return undefined;
 }

@@ -1,6 +1,10 @@
 /** Tests locks and elections: queue order, and what happens to earlier holders. */
+import { seededRandom } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
+import { createEtcdClient } from "@sagong/kv/client";
+import { createStoreClient } from "@sagong/kv/public-client";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
-import { StatusCode, type StoreClient } from "../../src/client/index.ts";
+import { RpcError, StatusCode, type StoreClient } from "../../src/client/index.ts";
 import { startStore, type Store } from "../../src/store.ts";
 
 let server: Store;
@@ -62,6 +66,18 @@ describe("lock()", () => {
       await waitForKeyCount("orders", 1);
     },
   );
+
+  it("notifies the holder if it may no longer watch its key", async () => {
+    const clock = realClock();
+    const client = createEtcdClient({ endpoints: server.endpoints }, { clock });
+    const refusal = new RpcError(StatusCode.permissionDenied, "etcdserver: permission denied");
+    client.watch = () => {
+      throw refusal;
+    };
+    await using refused = createStoreClient(client, clock, seededRandom(1));
+    await using lock = await refused.lock("report");
+    await vi.waitFor(() => expect(lock.lost.reason).toBe(refusal));
+  });
 
   it("does not revoke a lease that the caller provided", async () => {
     await using lease = await store.lease(60);
