@@ -4,6 +4,7 @@ import { runNamedScript } from "./lib/run-named.mjs";
 
 await runNamedScript("bench", {
   store: "the store beside etcd",
+  client: "the store's client beside npm's etcd3, and its recovery from faults",
   size: "start time and memory of a store member with millions of keys (Linux)",
   "large-requests": "whether a request over a million keys can hold up the store",
   api: "the API server with writes, gets, lists and watches of many clients",

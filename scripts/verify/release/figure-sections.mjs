@@ -44,6 +44,7 @@ const SECTIONS = {
   "store-load-generator": [["bench-store"], text.loadGeneratorTable],
   "api-run": [["bench-api"], text.apiRun],
   start: [["bench-start"], text.startTable],
+  client: [["bench-client"], text.clientTables],
   answers: [["bench-answers"], text.answersTable],
   limits: [["bench-limits"], text.limitsResults],
   "size-summary": [["bench-size"], text.sizeSummary],

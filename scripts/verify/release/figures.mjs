@@ -63,6 +63,22 @@ export function startTable(clusters) {
   return table(["cluster", "ready:", "first pod runs:", "memory, with one pod:"], cells);
 }
 
+/** @param {{ speed: Record<string, { sagong: number, etcd3: number }>, recoveryMs: Record<string, Record<string, number>> }} record */
+export function clientTables({ speed, recoveryMs }) {
+  const rates = Object.entries(speed).map(([load, { sagong, etcd3 }]) => [
+    load,
+    ...[sagong, etcd3, sagong / etcd3].map((figure) => formatRounded(figure)),
+  ]);
+  const times = Object.entries(recoveryMs).map(([fault, parts]) => [
+    fault,
+    ...Object.values(parts).map((ms) => `${(ms / 1000).toFixed(1)} s`),
+  ]);
+  return [
+    table(["load", "`sagong/client`:", "`etcd3`:", "ratio:"], rates),
+    table(["fault", "watch:", "mirror:", "lock waiter:", "writes:"], times),
+  ].join("\n\n");
+}
+
 /** @param {{ cpuSeconds: Record<string, number> }} record */
 export function answersTable({ cpuSeconds }) {
   const cells = Object.entries(cpuSeconds).map(([command, seconds]) => [

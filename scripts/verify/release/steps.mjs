@@ -209,6 +209,7 @@ export const STEPS = [
     ),
     tools: ["released/63f924d5c/bin/sagong.mjs"],
   },
+  benchmark("client", 5, "the store's client beside etcd3, and under faults"),
   benchmark("answers", 3, "CPU time of why and plan"),
   benchmark("limits", 10, "large requests to the API server"),
   benchmark("size --keys 30000000 --value-bytes 700", 30, "a store that is larger than memory"),
