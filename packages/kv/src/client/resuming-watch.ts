@@ -20,7 +20,7 @@ const RETRY_MS = 100;
 /** A stream that has delivered within this time is kept, even if a probe fails. */
 const FLOWING_MS = 1_000;
 
-/** Why this side has ended a stream. */
+/** The reason why this side has ended a stream. */
 type Interruption = "moved" | RpcError;
 
 export class ResumingWatch implements StoreWatch {

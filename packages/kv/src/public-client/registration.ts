@@ -118,7 +118,7 @@ export class KeptRegistration<Value> implements Registration<Value> {
         this.#isTaken = false;
       } catch (error) {
         this.#written = undefined;
-        if (isEtcdError(error, "leaseNotFound")) void this.#lease?.revoke().catch(() => {}); // It is gone already.
+        if (isEtcdError(error, "leaseNotFound")) void this.#lease?.revoke().catch(() => {}); // The lease is gone already.
         throw error;
       }
     };

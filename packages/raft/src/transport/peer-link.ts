@@ -58,7 +58,7 @@ const RETRY: BackoffPolicy = { firstMs: 20, maxMs: 250 };
 const FAILURES_TOLD_MIN = 8;
 
 export class PeerLink {
-  /** What the peer has declared for the current streams. */
+  /** The peer's declaration for the current streams. */
   bindsProposals = false;
   readonly #options: PeerLinkOptions;
   readonly #dependencies: PeerLinkDependencies;
