@@ -113,10 +113,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     class: "own: the client",
     mistake: "a waiter takes the lock although an older key is in the queue",
     file: `${PUBLIC}/queue-place.ts`,
-    edits: [
-      { find: "if (waits) await queue.waitUntilFirst(", replace: "void (" },
-      { find: "first?.createRevision === place.revision", replace: "first" },
-    ],
+    edits: [{ find: "await queue.waitUntilFirst(place, refuseForeign)", replace: "place.revision" }],
     expects: ["lock-exclusive"],
     hints: withoutFaults(LOCKERS),
   },
