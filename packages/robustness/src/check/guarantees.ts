@@ -38,6 +38,7 @@ export const GUARANTEES = {
   "client-comes-back": "Registrations, leaderships and mirrors come back after a loss.",
   "client-lost-in-time": "A holder learns of its loss as soon as it can know.",
   "client-verdict-true": "A write happened or did not happen, as its result or error says.",
+  "client-write-ends": "A write to a lost leader ends as soon as the next leader works.",
   "client-no-lost-update": "No update of transact() is lost.",
   // Members
   "members-equal-hash": "Members that are at one revision have one HashKV.",

@@ -38,7 +38,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
       { find: "interrupt(failure);", replace: ";" },
     ],
     expects: ["client-goes-on"],
-    hints: twice("isolate-leader", serving("watch")),
+    hints: { ...twice("isolate-leader", serving("watch")), seed: 2 },
   },
   {
     name: "watch-stays-at-frozen-member",
@@ -135,7 +135,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
       { find: "{ cause, trailers, mayHaveHappened }", replace: "{ mayHaveHappened: false }" },
     ],
     expects: ["client-verdict-true"],
-    hints: twice("pause-long", WRITERS),
+    hints: { ...twice("pause-long", WRITERS), seed: 3 },
   },
   {
     name: "refusal-counts-as-lost-answer",
@@ -145,6 +145,15 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     edits: [{ find: "{ cause, trailers, mayHaveHappened }", replace: "{ cause, trailers }" }],
     expects: ["client-verdict-true"],
     hints: twice("kill-all", WRITERS),
+  },
+  {
+    name: "lost-write-waits-for-timeout",
+    class: "own: the client",
+    mistake: "a write that was on its way to a lost leader waits for its timeout",
+    file: "packages/kv/src/consensus/proposals.ts",
+    edits: [{ find: "if (term === this.#appliedTerm) return;", replace: "return;" }],
+    expects: ["client-write-ends"],
+    hints: twice("isolate-leader", WRITERS),
   },
   {
     name: "transact-compares-nothing",

@@ -12,6 +12,8 @@ import type { MemberHealth } from "./member-health.ts";
 
 const ELECTION_TIMEOUTS = 3;
 const STEP_MS = 1_000;
+/** Time after which the members have replaced the connections that a fault has broken. */
+const SOUND_MS = 2_000;
 
 /** The state of the machines at one moment. */
 export interface ClusterLook {
@@ -34,6 +36,9 @@ export class SteadyTracker {
   readonly #options: SteadyTrackerOptions;
   /** The troubles of the current period; undefined between periods. */
   #troubles: string | undefined;
+  /** The leader of the last period, if that had no trouble. */
+  #formerLeader: Machine | undefined;
+  #leader: Machine | undefined;
 
   constructor(options: SteadyTrackerOptions) {
     this.#options = options;
@@ -51,6 +56,8 @@ export class SteadyTracker {
     const all = troubles + cut.map(({ name }) => name).join();
     let time = this.times.at(-1);
     if (!time || all !== this.#troubles) {
+      const wasSound = time && this.#troubles === "" && time.toMs - time.fromMs > SOUND_MS;
+      this.#formerLeader = wasSound ? this.#leader : undefined;
       time = { fromMs: world.nowMs, toMs: world.nowMs, failoverMs: 0, stepMs: 0 };
       this.times.push(time);
     }
@@ -58,6 +65,12 @@ export class SteadyTracker {
     time.toMs = world.nowMs;
     time.stepMs = Math.max(time.stepMs, STEP_MS + delayMsOf(members));
     time.failoverMs = ELECTION_TIMEOUTS * health.electionMs + time.stepMs;
+    const { leader } = cluster;
+    this.#leader = leader;
+    if (!leader || !this.#formerLeader || leader === this.#formerLeader) return;
+    const followers = majorities.filter((majority) => majority.includes(leader)).flat();
+    const isSurvivor = (one: Machine): boolean => one !== this.#formerLeader && !cut.includes(one);
+    time.survivors = followers.filter(isSurvivor).map(({ name }) => name);
   }
 
   #isSlow(member: Machine): boolean {

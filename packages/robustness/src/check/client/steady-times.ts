@@ -8,6 +8,8 @@ export interface SteadyTime {
   failoverMs: number;
   /** Time that the client may need for one step at a good member. */
   stepMs: number;
+  /** If the period began with the loss of a leader in a sound cluster: the next leader and its followers. */
+  survivors?: readonly string[];
 }
 
 /** The time by which the client must have reacted to something of `sinceMs`; `Infinity` if there is none. */

@@ -5,6 +5,7 @@
  * - `client-verdict-true`: a call that resolved has written once. A call whose error says that its
  *   write did not happen has not written. No call writes twice. If every connection was refused,
  *   the error says that the write did not happen;
+ * - `client-write-ends`: a write that a survivor has passed on to a lost leader ends in time;
  * - `client-no-lost-update`: each `transact()` on a counter adds one to the value before it.
  */
 import { addToGroup } from "@sagong/base";
@@ -13,6 +14,7 @@ import type { ServiceWrite } from "../../history/service-history.ts";
 import { describePair } from "../model/compare-answers.ts";
 import { putValuesOf } from "../request-effects.ts";
 import type { ClientFacts } from "./check-client.ts";
+import { deadlineAfter } from "./steady-times.ts";
 
 /** The numbers of writes that fit each verdict. */
 const TIMES: Readonly<Record<ServiceWrite["verdict"], readonly number[]>> = {
@@ -23,8 +25,9 @@ const TIMES: Readonly<Record<ServiceWrite["verdict"], readonly number[]>> = {
 
 export function checkWrites(
   writes: readonly ServiceWrite[],
-  { store, seenMs, operations }: ClientFacts,
+  facts: ClientFacts,
 ): readonly Violation[] {
+  const { store, seenMs } = facts;
   const violations: Violation[] = [];
   const byValue = new Map(writes.map((write) => [write.value, write]));
   const revisions = new Map<ServiceWrite, number[]>();
@@ -39,18 +42,41 @@ export function checkWrites(
     const text = `transact() was to add one to ${describePair(before)}, and wrote ${describePair(event.kv)}`;
     violations.push({ guarantee: "client-no-lost-update", text, atMs: seenMs(revision) });
   }
-  const sent = new Set(
-    operations.filter(mayHaveArrived).flatMap((one) => putValuesOf(one.request)),
-  );
+  const attempts = new Map<string, Operation[]>();
+  for (const operation of facts.operations) {
+    for (const value of putValuesOf(operation.request)) addToGroup(attempts, value, operation);
+  }
   for (const write of writes) {
-    const { client, kind, value, verdict, error = "no error", calledMs: atMs } = write;
-    const made = revisions.get(write) ?? [];
-    const isVague = verdict === "may have happened" && kind !== "transact" && !sent.has(value);
-    if (TIMES[verdict].includes(made.length) && !isVague) continue;
-    const text = `${client}'s ${kind} of "${value}" ${verdict}, by its client (${error}). ${isVague ? "It was never sent" : `The revisions that wrote it: ${made.join(", ") || "none"}`}`;
-    violations.push({ guarantee: "client-verdict-true", text, atMs });
+    const sent = attempts.get(write.value)?.filter(mayHaveArrived) ?? [];
+    violations.push(...checkVerdict(write, sent, revisions.get(write) ?? []));
+    violations.push(...checkEnd(write, sent, facts));
   }
   return violations;
+}
+
+function checkVerdict(write: ServiceWrite, sent: readonly Operation[], made: readonly number[]): readonly Violation[] {
+  const { kind, verdict, error = "no error", calledMs: atMs } = write;
+  const isVague = verdict === "may have happened" && kind !== "transact" && sent.length === 0;
+  if (TIMES[verdict].includes(made.length) && !isVague) return [];
+  const truth = isVague ? "It was never sent" : `Its revisions: ${made.join(", ") || "none"}`;
+  const text = `${describeWrite(write)} ${verdict}, by its client (${error}). ${truth}`;
+  return [{ guarantee: "client-verdict-true", text, atMs }];
+}
+
+function checkEnd(write: ServiceWrite, sent: readonly Operation[], { steady = [] }: ClientFacts): readonly Violation[] {
+  const { calledMs, settledMs } = write;
+  const takeovers = steady.filter(
+    ({ survivors, fromMs, failoverMs }) =>
+      Math.abs(calledMs - fromMs) < failoverMs && sent.every(({ member }) => survivors?.includes(member)),
+  );
+  const atMs = deadlineAfter(calledMs, takeovers);
+  if (sent.length === 0 || settledMs <= atMs) return [];
+  const text = `${describeWrite(write)} was due at ${atMs} ms, and ended at ${settledMs} ms`;
+  return [{ guarantee: "client-write-ends", text, atMs }];
+}
+
+function describeWrite({ client, kind, value }: ServiceWrite): string {
+  return `${client}'s ${kind} of "${value}"`;
 }
 
 function mayHaveArrived({ outcome }: Operation): boolean {
