@@ -1,10 +1,17 @@
 /** Tests how the client handles members that answer, close or break in unusual ways. */
-import { encodeUtf8 } from "@sagong/base";
+import { encodeUtf8, VirtualClock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createMemoryChannel, implement, RpcError, StatusCode } from "@sagong/rpc";
 import { describe, expect, it, vi } from "vitest";
 import { Event, KeyValue } from "../gen/kv.ts";
-import { KvService, PutResponse, ResponseHeader, WatchResponse, WatchService } from "../gen/rpc.ts";
+import {
+  KvService,
+  PutResponse,
+  RangeResponse,
+  ResponseHeader,
+  WatchResponse,
+  WatchService,
+} from "../gen/rpc.ts";
 import { createEtcdClient } from "./create-etcd-client.ts";
 
 const clock = realClock();
@@ -33,6 +40,42 @@ const unavailable = (message: string) => () =>
   Promise.reject(new RpcError(StatusCode.unavailable, message));
 const neverResolve = (): Promise<never> => new Promise(() => {});
 const answerPut = (): Promise<PutResponse> => Promise.resolve(PutResponse.create());
+
+describe("range() of a client with several members", () => {
+  /** Each member answers after its delay, with that delay as the count. */
+  async function read(...delaysMs: readonly number[]): Promise<number> {
+    const time = new VirtualClock();
+    const channels = delaysMs.map((count) => {
+      const range = () =>
+        new Promise<RangeResponse>((resolve) => {
+          time.schedule(count, () => resolve(RangeResponse.create({ count })));
+        });
+      const others = {
+        put: neverResolve,
+        deleteRange: neverResolve,
+        txn: neverResolve,
+        compact: neverResolve,
+      };
+      return createMemoryChannel([implement(KvService, { ...others, range })], { clock: time });
+    });
+    const client = createEtcdClient({ channels }, { clock: time });
+    const answer = client.range({ key: encodeUtf8("a") });
+    for (let ms = 0; ms < 9_000; ms += 100) {
+      await new Promise((resolve) => setImmediate(resolve));
+      time.advance(100);
+    }
+    await client.close();
+    return (await answer).count;
+  }
+
+  it("asks the next member if its own is frozen", async () => {
+    expect(await read(60_000, 10)).toBe(10);
+  });
+
+  it("takes the first answer if all members are slow", async () => {
+    expect(await read(4_000, 5_000)).toBe(4_000);
+  });
+});
 
 describe("put() of a client with several members", () => {
   it("is retried on the next member if the request was definitely not sent", async () => {

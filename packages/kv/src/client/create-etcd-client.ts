@@ -305,14 +305,16 @@ class Client implements EtcdClient {
       this.#hasChoice &&
       LEADER_METHODS.has(method) &&
       !(request as Partial<RangeRequest>).serializable; // Only ranges have the field.
+    const attempt = (channel: Channel, timeoutMs: number): Promise<Response> =>
+      channel.unary(method, request, {
+        timeoutMs,
+        ...(needsLeader && { metadata: REQUIRE_LEADER }),
+        ...(options.signal ? { signal: options.signal } : {}),
+      });
     const send = (): Promise<Response> =>
-      this.#endpoints.call(options.repeat, options, (channel, timeoutMs) =>
-        channel.unary(method, request, {
-          timeoutMs,
-          ...(needsLeader && { metadata: REQUIRE_LEADER }),
-          ...(options.signal ? { signal: options.signal } : {}),
-        }),
-      );
+      needsLeader && options.repeat === "always"
+        ? this.#endpoints.read(options, attempt)
+        : this.#endpoints.call(options.repeat, options, attempt);
     return this.#leaderSearch?.call(options.repeat, send) ?? send();
   }
 }

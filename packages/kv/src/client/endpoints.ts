@@ -150,6 +150,32 @@ export class Endpoints {
     }
   }
 
+  /**
+   * Makes a linearizable read. If the member fails its probe meanwhile, the next one is asked, too.
+   * The first answer counts, because all members may be merely slow.
+   */
+  read<T>(
+    options: ClientCallOptions,
+    action: (channel: Channel, timeoutMs: number) => Promise<T>,
+  ): Promise<T> {
+    if (this.#staysWhereSlow) return this.call("always", options, action);
+    const { promise, resolve, reject } = Promise.withResolvers<T>();
+    let isAnswered = false;
+    const attempt = (channel: Channel, timeoutMs: number): Promise<T> => {
+      if (isAnswered) return promise;
+      const { promise: outcome, resolve: succeed, reject: fail } = Promise.withResolvers<T>();
+      const stop = this.probeOf(channel).listen((failure) => failure && fail(failure));
+      action(channel, timeoutMs).then((answer) => {
+        isAnswered = true;
+        resolve(answer);
+        succeed(answer);
+      }, fail);
+      return outcome.finally(stop);
+    };
+    this.call("always", options, attempt).then(resolve, reject);
+    return promise;
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
     const all = new Set([...this.#channels, ...this.#known.values()]);
