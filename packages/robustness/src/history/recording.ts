@@ -97,12 +97,7 @@ export class HistoryRecorder {
     return watch;
   }
 
-  /** Must be called when the grant is sent. The client chooses `id`, so that it is known at once. */
-  lease(lease: {
-    readonly client: string;
-    readonly id: bigint;
-    readonly ttlMs: number;
-  }): RecordedLease {
+  lease(lease: LeaseRequest): RecordedLease {
     const recorded = new RecordedLease(() => this.#nowMs(), lease);
     this.#leases.push(recorded);
     return recorded;
@@ -111,6 +106,14 @@ export class HistoryRecorder {
   #now(): Moment {
     return { at: ++this.#moment, ms: this.#nowMs() };
   }
+}
+
+interface LeaseRequest {
+  readonly client: string;
+  readonly id: bigint;
+  readonly ttlMs: number;
+  /** Time at which the grant was sent. Default: now. */
+  readonly calledMs?: number;
 }
 
 interface Moment {
@@ -292,15 +295,12 @@ export class RecordedLease {
   #grantedMs: number | undefined;
   #revoke: LeaseRecord["revoke"];
 
-  constructor(
-    nowMs: () => number,
-    lease: { readonly client: string; readonly id: bigint; readonly ttlMs: number },
-  ) {
+  constructor(nowMs: () => number, lease: LeaseRequest) {
     this.#nowMs = nowMs;
     this.#client = lease.client;
     this.#id = lease.id.toString();
     this.#ttlMs = lease.ttlMs;
-    this.#grantCalledMs = nowMs();
+    this.#grantCalledMs = lease.calledMs ?? nowMs();
   }
 
   get record(): LeaseRecord {

@@ -113,7 +113,9 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     class: "own: the client",
     mistake: "a waiter takes the lock although an older key is in the queue",
     file: `${PUBLIC}/queue-place.ts`,
-    edits: [{ find: "await queue.waitUntilFirst(place, refuseForeign)", replace: "place.revision" }],
+    edits: [
+      { find: "await queue.waitUntilFirst(place, refuseForeign)", replace: "place.revision" },
+    ],
     expects: ["lock-exclusive"],
     hints: withoutFaults(LOCKERS),
   },

@@ -2,7 +2,7 @@
  * The client that programs get from `sagong/client`, with a channel to each member. Each attempt of a
  * write is recorded, because the client repeats some. Reads and lease calls are recorded as a whole.
  */
-import { assertDefined, randomId } from "@sagong/base";
+import { assertDefined } from "@sagong/base";
 import { createEtcdClient, type EtcdClient, RangeRequest } from "@sagong/kv/client";
 import { createStoreClient, type StoreClient } from "@sagong/kv/public-client";
 import { KvService } from "@sagong/kv/testing";
@@ -102,17 +102,19 @@ export class ShippedClient {
   }
 
   #recordLeaseCalls(etcd: EtcdClient): void {
-    const { run, name, random } = this.#owner;
+    const { run, name } = this.#owner;
     const grant = etcd.leaseGrant.bind(etcd);
     const renew = etcd.leaseKeepAliveOnce.bind(etcd);
     const revoke = etcd.leaseRevoke.bind(etcd);
     const leases = new Map<bigint, RecordedLease>();
     const recordOf = (id: bigint): RecordedLease => assertDefined(leases.get(id), "a known lease");
-    etcd.leaseGrant = async ({ ttl = 0, id = randomId(random) }, options) => {
-      const record = run.recorder.lease({ client: name, id, ttlMs: ttl * MS_PER_SECOND });
-      leases.set(id, record);
-      const response = await grant({ ttl, id }, options);
-      record.recordGrant({ ttlMs: response.ttl * MS_PER_SECOND });
+    etcd.leaseGrant = async (request, options) => {
+      const calledMs = run.nowMs;
+      const response = await grant(request, options);
+      const ttlMs = response.ttl * MS_PER_SECOND;
+      const record = run.recorder.lease({ client: name, id: response.id, ttlMs, calledMs });
+      leases.set(response.id, record);
+      record.recordGrant({ ttlMs });
       return response;
     };
     etcd.leaseKeepAliveOnce = async (id, options) => {

@@ -7,6 +7,7 @@
  * - `client-lost-in-time`: `lost` is aborted when the TTL has passed without a renewal, and when a
  *   renewal finds no lease. It is aborted in time (steady-times.ts) after the key's deletion;
  * - `client-goes-on`: a waiter's call ends in time once its key is the first of its queue.
+ * Not verified: how long the write of that key waits for its answer.
  */
 import { assertDefined } from "@sagong/base";
 import type { LeaseRecord, Violation } from "../../history/history.ts";
@@ -14,6 +15,7 @@ import type { Hold } from "../../history/service-history.ts";
 import type { LeaseBounds } from "../lease-bounds.ts";
 import { guaranteedAliveUntil } from "../leases.ts";
 import { keyOf } from "../model/versioned-store.ts";
+import { putKeysOf } from "../request-effects.ts";
 import type { ClientFacts } from "./check-client.ts";
 import { deadlineAfter } from "./steady-times.ts";
 
@@ -64,7 +66,7 @@ function checkExclusive(
 /** Follows the queue through the store's events. */
 function checkQueue(
   rivals: readonly Hold[],
-  { store, seenMs, steady = [] }: HoldFacts,
+  { store, seenMs, operations, steady = [] }: HoldFacts,
 ): readonly Violation[] {
   const violations: Violation[] = [];
   const byKey = new Map(rivals.map((hold) => [hold.key, hold]));
@@ -84,6 +86,11 @@ function checkQueue(
     const waiter = next === first || next === undefined ? undefined : byKey.get(next);
     first = next;
     if (!waiter || waiter.settledMs <= atMs) continue;
+    const join = operations.find(
+      ({ request, outcome }) =>
+        outcome.kind === "answered" && putKeysOf(request).includes(waiter.key),
+    );
+    if (waiter.settledMs <= deadlineAfter(join?.returnedMs ?? Infinity, steady)) continue;
     const text = `${describeHold(waiter)} was first since revision ${revision}, but still waited at ${atMs} ms`;
     violations.push({ guarantee: "client-goes-on", text, atMs });
   }

@@ -54,7 +54,11 @@ export function checkWrites(
   return violations;
 }
 
-function checkVerdict(write: ServiceWrite, sent: readonly Operation[], made: readonly number[]): readonly Violation[] {
+function checkVerdict(
+  write: ServiceWrite,
+  sent: readonly Operation[],
+  made: readonly number[],
+): readonly Violation[] {
   const { kind, verdict, error = "no error", calledMs: atMs } = write;
   const isVague = verdict === "may have happened" && kind !== "transact" && sent.length === 0;
   if (TIMES[verdict].includes(made.length) && !isVague) return [];
@@ -63,11 +67,16 @@ function checkVerdict(write: ServiceWrite, sent: readonly Operation[], made: rea
   return [{ guarantee: "client-verdict-true", text, atMs }];
 }
 
-function checkEnd(write: ServiceWrite, sent: readonly Operation[], { steady = [] }: ClientFacts): readonly Violation[] {
+function checkEnd(
+  write: ServiceWrite,
+  sent: readonly Operation[],
+  { steady = [] }: ClientFacts,
+): readonly Violation[] {
   const { calledMs, settledMs } = write;
   const takeovers = steady.filter(
     ({ survivors, fromMs, failoverMs }) =>
-      Math.abs(calledMs - fromMs) < failoverMs && sent.every(({ member }) => survivors?.includes(member)),
+      Math.abs(calledMs - fromMs) < failoverMs &&
+      sent.every(({ member }) => survivors?.includes(member)),
   );
   const atMs = deadlineAfter(calledMs, takeovers);
   if (sent.length === 0 || settledMs <= atMs) return [];
