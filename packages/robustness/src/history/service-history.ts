@@ -1,5 +1,5 @@
 /**
- * What programs saw through the shipped client (`sagong/client`), above its retries and failover.
+ * The results that programs got from the shipped client (`sagong/client`), above its failover.
  * The clients fill in these records during the run. A time that has not come is `Infinity`.
  */
 import type { KvPair, WatchEvent } from "./history.ts";

@@ -1,5 +1,5 @@
 /**
- * What the shipped client keeps up by itself.
+ * The registrations, leaderships and mirrors that the shipped client keeps up by itself.
  *
  * Verified, `client-comes-back`: after a loss, a registered key is in the store again, the only
  * candidate of an election leads again, and a mirror is current again. `lead()` does not give up.
