@@ -202,5 +202,9 @@ class HeldLeadership<Value> extends HeldQueuePosition implements Leadership<Valu
 
 /** Whether a campaign has failed for a reason that a new campaign need not meet. */
 function isLoss(error: unknown): boolean {
-  return error instanceof LostError || isTransient(error) || isEtcdError(error, "leaseNotFound");
+  return (
+    error instanceof LostError ||
+    isTransient(error) ||
+    isEtcdError(error, "leaseNotFound", "tooManyRequests")
+  );
 }

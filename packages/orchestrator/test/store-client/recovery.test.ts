@@ -1,7 +1,10 @@
 /** Tests what recovers by itself: mirrors, registrations and `lead()`. */
 import { once } from "node:events";
+import { seededRandom } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createEtcdClient } from "@sagong/kv/client";
+import { createStoreClient } from "@sagong/kv/public-client";
+import { RpcError, StatusCode } from "@sagong/rpc";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { json, type Leadership, type StoreClient } from "../../src/client/index.ts";
 import { startStore, type Store } from "../../src/store.ts";
@@ -91,6 +94,16 @@ describe("register()", () => {
 });
 
 describe("lead()", () => {
+  it("campaigns again after an overloaded store has refused it", async () => {
+    const client = createEtcdClient({ endpoints: server.endpoints }, { clock: realClock() });
+    const overload = new RpcError(StatusCode.resourceExhausted, "etcdserver: too many requests");
+    vi.spyOn(client, "leaseGrant").mockRejectedValueOnce(overload);
+    await using busy = createStoreClient(client, realClock(), seededRandom(1));
+    const work = vi.fn(() => Promise.resolve());
+    await busy.election("boss").lead("ada", work);
+    expect(work).toHaveBeenCalledOnce();
+  });
+
   it("leads again after a loss, and resigns only after its work has ended", async () => {
     const election = store.election("boss");
     const stop = new AbortController();
