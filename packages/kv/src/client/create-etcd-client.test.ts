@@ -1,18 +1,12 @@
 /** Tests how the client handles members that answer, close or break in unusual ways. */
-import { encodeUtf8, VirtualClock } from "@sagong/base";
+import { delay, encodeUtf8, VirtualClock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createMemoryChannel, implement, RpcError, StatusCode } from "@sagong/rpc";
 import { describe, expect, it, vi } from "vitest";
 import { Event, KeyValue } from "../gen/kv.ts";
-import {
-  KvService,
-  PutResponse,
-  RangeResponse,
-  ResponseHeader,
-  WatchResponse,
-  WatchService,
-} from "../gen/rpc.ts";
+import { KvService, PutResponse, ResponseHeader, WatchResponse, WatchService } from "../gen/rpc.ts";
 import { createEtcdClient } from "./create-etcd-client.ts";
+import type { EtcdClient } from "./etcd-client.ts";
 
 const clock = realClock();
 
@@ -41,39 +35,39 @@ const unavailable = (message: string) => () =>
 const neverResolve = (): Promise<never> => new Promise(() => {});
 const answerPut = (): Promise<PutResponse> => Promise.resolve(PutResponse.create());
 
-describe("range() of a client with several members", () => {
-  /** Each member answers after its delay, with that delay as the count. */
-  async function read(...delaysMs: readonly number[]): Promise<number> {
+describe("a harmless call of a client with several members", () => {
+  /** Each member answers after its delay. Returns the delay of the member whose answer counts. */
+  async function call(
+    send: (client: EtcdClient) => Promise<{ readonly header?: ResponseHeader | undefined }>,
+    delaysMs: readonly number[],
+  ): Promise<number | undefined> {
     const time = new VirtualClock();
-    const channels = delaysMs.map((count) => {
-      const range = () =>
-        new Promise<RangeResponse>((resolve) => {
-          time.schedule(count, () => resolve(RangeResponse.create({ count })));
-        });
-      const others = {
-        put: neverResolve,
-        deleteRange: neverResolve,
-        txn: neverResolve,
-        compact: neverResolve,
-      };
-      return createMemoryChannel([implement(KvService, { ...others, range })], { clock: time });
+    const channels = delaysMs.map((revision) => {
+      const channel = createMemoryChannel([], { clock: time });
+      vi.spyOn(channel, "unary").mockImplementation(async (_method, _request, options) => {
+        const timeoutMs = options?.timeoutMs ?? Infinity;
+        await delay(time, Math.min(revision, timeoutMs));
+        if (timeoutMs < revision) throw new RpcError(StatusCode.deadlineExceeded, "too late");
+        return { header: ResponseHeader.create({ revision }) };
+      });
+      return channel;
     });
-    const client = createEtcdClient({ channels }, { clock: time });
-    const answer = client.range({ key: encodeUtf8("a") });
-    for (let ms = 0; ms < 9_000; ms += 100) {
+    const answer = send(createEtcdClient({ channels }, { clock: time }));
+    for (let ms = 0; ms < 11_000; ms += 100) {
       await new Promise((resolve) => setImmediate(resolve));
       time.advance(100);
     }
-    await client.close();
-    return (await answer).count;
+    return (await answer).header?.revision;
   }
+  const read = (client: EtcdClient) => client.range({ key: encodeUtf8("a") });
+  const revoke = (client: EtcdClient) => client.leaseRevoke(1n, { isRepeatable: true });
 
-  it("asks the next member if its own is frozen", async () => {
-    expect(await read(60_000, 10)).toBe(10);
+  it.each([read, revoke])("asks the next member if its own is frozen (%#)", async (send) => {
+    expect(await call(send, [60_000, 10])).toBe(10);
   });
 
   it("takes the first answer if all members are slow", async () => {
-    expect(await read(4_000, 5_000)).toBe(4_000);
+    expect(await call(read, [4_000, 5_000])).toBe(4_000);
   });
 });
 

@@ -63,10 +63,13 @@ export interface EtcdClientOptions {
 }
 
 const RENEWAL_RETRY_MS = 100;
-const LEADER_METHODS: ReadonlySet<unknown> = new Set([
-  ...Object.values(KvService.methods),
+const LEASE_METHODS: ReadonlySet<unknown> = new Set([
   LeaseService.methods.leaseGrant,
   LeaseService.methods.leaseRevoke,
+]);
+const LEADER_METHODS: ReadonlySet<unknown> = new Set([
+  ...Object.values(KvService.methods),
+  ...LEASE_METHODS,
 ]);
 /** Number of renewals per TTL of a lease, as in clientv3. */
 const RENEWALS_PER_TTL = 3;
@@ -311,9 +314,12 @@ class Client implements EtcdClient {
         ...(needsLeader && { metadata: REQUIRE_LEADER }),
         ...(options.signal ? { signal: options.signal } : {}),
       });
+    // A transaction that arrives late could put back a key that its client has deleted since.
+    const isHarmless =
+      options.repeat === "always" || (options.isRepeatable && LEASE_METHODS.has(method));
     const send = (): Promise<Response> =>
-      needsLeader && options.repeat === "always"
-        ? this.#endpoints.read(options, attempt)
+      needsLeader && isHarmless
+        ? this.#endpoints.callHedged(options.repeat, options, attempt)
         : this.#endpoints.call(options.repeat, options, attempt);
     return this.#leaderSearch?.call(options.repeat, send) ?? send();
   }

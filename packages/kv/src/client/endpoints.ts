@@ -151,20 +151,25 @@ export class Endpoints {
   }
 
   /**
-   * Makes a linearizable read. If the member fails its probe meanwhile, the next one is asked, too.
-   * The first answer counts, because all members may be merely slow.
+   * Makes a call that does no harm twice, or late. If the member fails its probe meanwhile, the next
+   * one is asked, too. The first answer counts, because all members may be merely slow.
    */
-  read<T>(
+  callHedged<T>(
+    repeat: RetryPolicy,
     options: ClientCallOptions,
     action: (channel: Channel, timeoutMs: number) => Promise<T>,
   ): Promise<T> {
-    if (this.#staysWhereSlow) return this.call("always", options, action);
+    if (this.#staysWhereSlow) return this.call(repeat, options, action);
     const { promise, resolve, reject } = Promise.withResolvers<T>();
     let isAnswered = false;
     const attempt = (channel: Channel, timeoutMs: number): Promise<T> => {
       if (isAnswered) return promise;
       const { promise: outcome, resolve: succeed, reject: fail } = Promise.withResolvers<T>();
-      const stop = this.probeOf(channel).listen((failure) => failure && fail(failure));
+      const stop = this.probeOf(channel).listen((cause) => {
+        // The probe's own text might say that nothing was sent.
+        if (cause)
+          fail(new RpcError(StatusCode.unavailable, "The member does not answer", { cause }));
+      });
       action(channel, timeoutMs).then((answer) => {
         isAnswered = true;
         resolve(answer);
@@ -172,7 +177,7 @@ export class Endpoints {
       }, fail);
       return outcome.finally(stop);
     };
-    this.call("always", options, attempt).then(resolve, reject);
+    this.call(repeat, options, attempt).then(resolve, reject);
     return promise;
   }
 

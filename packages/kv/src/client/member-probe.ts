@@ -1,5 +1,5 @@
 /**
- * Checks that a member still serves, for as long as watches or reads depend on it. A watch is silent on a
+ * Checks that a member still serves, for as long as watches or calls depend on it. A watch is silent on a
  * member that is frozen or cut off, just as on keys that nobody writes. A linearizable read tells
  * the difference, because it needs the member, its leader and a majority. All watches on a member
  * share one read per second.
