@@ -8,6 +8,7 @@ import { addDelCommand } from "./kv/commands/del.ts";
 import { addEndpointCommands } from "./kv/commands/endpoint.ts";
 import { addGetCommand } from "./kv/commands/get.ts";
 import { addPutCommand } from "./kv/commands/put.ts";
+import { addSnapshotSave } from "./kv/commands/snapshot-save.ts";
 import { addTxnCommand } from "./kv/commands/txn.ts";
 import { type AddCommands, runKv } from "./kv/run-kv.ts";
 import type { ShortCommand } from "./short-command.ts";
@@ -17,6 +18,7 @@ const COMMANDS: Readonly<Record<ShortCommand, AddCommands>> = {
   put: addPutCommand,
   del: addDelCommand,
   txn: addTxnCommand,
+  snapshot: addSnapshotSave,
   endpoint: addEndpointCommands,
 };
 

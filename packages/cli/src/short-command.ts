@@ -1,6 +1,6 @@
 /** Recognises the command lines that kv-main.ts can run. Pure. */
 
-const NAMES = ["get", "put", "del", "txn", "endpoint"] as const;
+const NAMES = ["get", "put", "del", "txn", "endpoint", "snapshot"] as const;
 export type ShortCommand = (typeof NAMES)[number];
 
 /** The usual flags before a command, all of which take a value. */
@@ -12,5 +12,6 @@ export function findShortCommand([first, ...args]: readonly string[]): ShortComm
   if (first !== "kv" || args.includes("--help") || args.includes("-h")) return undefined;
   let at = 0;
   while (FLAG.test(args[at]?.split("=", 1)[0] ?? "")) at += args[at]?.includes("=") ? 1 : 2;
+  if (args[at] === "snapshot" && args[at + 1] !== "save") return undefined;
   return NAMES.find((name) => name === args[at]);
 }

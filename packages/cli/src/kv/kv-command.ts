@@ -25,7 +25,6 @@ import { addSnapshotCommands } from "./commands/snapshot.ts";
 import { addTxnCommand } from "./commands/txn.ts";
 import { addUserCommands } from "./commands/user.ts";
 import { addWatchCommand } from "./commands/watch.ts";
-import { hasEndpointsFlag } from "./local-cluster.ts";
 import { runKv } from "./run-kv.ts";
 
 export function kvCommand(args: readonly string[], io: Io): Promise<number> {
@@ -39,7 +38,7 @@ export function kvCommand(args: readonly string[], io: Io): Promise<number> {
     addLeaseCommands(program, withSession);
     addEndpointCommands(program, withSession);
     addMemberCommands(program, withSession);
-    addSnapshotCommands(program, withSession, { namesEndpoints: hasEndpointsFlag(args) });
+    addSnapshotCommands(program, withSession, args);
     addBackupCommand(program, withSession);
     addMigrateCommand(program, withSession);
     addFollowCommands(program, withSession);

@@ -11,7 +11,11 @@ import { KV_EXIT, KvError } from "./kv-error.ts";
 import { clusterEnvironment, clusterHint, type Environment } from "./local-cluster.ts";
 import { Session, type WithSession } from "./session.ts";
 
-export type AddCommands = (program: Program, withSession: WithSession) => void;
+export type AddCommands = (
+  program: Program,
+  withSession: WithSession,
+  args: readonly string[],
+) => unknown;
 
 export async function runKv(
   args: readonly string[],
@@ -20,7 +24,7 @@ export async function runKv(
 ): Promise<number> {
   const cluster = clusterEnvironment(args, io.env);
   try {
-    const program = kvProgram(io, addCommands);
+    const program = kvProgram(args, io, addCommands);
     await runProgram(program, normalizeArguments(program, args, { ...io.env, ...cluster }));
     return KV_EXIT.ok;
   } catch (error) {
@@ -28,7 +32,7 @@ export async function runKv(
   }
 }
 
-function kvProgram(io: Io, addCommands: AddCommands): Program {
+function kvProgram(args: readonly string[], io: Io, addCommands: AddCommands): Program {
   const program = addGlobalFlags(makeCommandGroup(createProgram("sagong kv", io), "sagong kv"))
     .description(
       "Use the store from the command line. Commands, flags and output are the same as etcdctl's.",
@@ -44,7 +48,7 @@ function kvProgram(io: Io, addCommands: AddCommands): Program {
       await session.close();
     }
   };
-  addCommands(program, withSession);
+  addCommands(program, withSession, args);
   return program;
 }
 

@@ -65,9 +65,9 @@ const SEED = crc32c(encodeUtf8("key"));
 export class EtcdHash implements VersionHash {
   readonly #store: { readonly index: KeyIndex };
   readonly #range: RetainedRange;
-  #hash = SEED;
+  readonly #hash = new BufferedCrc(SEED);
   /** Includes every kept put, in case no existing key is found. */
-  #hashOfAll = SEED;
+  readonly #hashOfAll = new BufferedCrc(SEED);
   #hasKeys = false;
 
   constructor(store: { readonly index: KeyIndex }, range: RetainedRange) {
@@ -83,12 +83,12 @@ export class EtcdHash implements VersionHash {
     const isHashed = !isCompacted || isLive;
     if (!isHashed && this.#hasKeys) return;
     const [key, value] = encodeBucketEntry(version);
-    if (isHashed) this.#hash = crc32c(value, crc32c(key, this.#hash));
-    if (!this.#hasKeys) this.#hashOfAll = crc32c(value, crc32c(key, this.#hashOfAll));
+    if (isHashed) this.#hash.add(key).add(value);
+    if (!this.#hasKeys) this.#hashOfAll.add(key).add(value);
   }
 
   get value(): number {
-    return this.#hasKeys ? this.#hash : this.#hashOfAll;
+    return (this.#hasKeys ? this.#hash : this.#hashOfAll).value;
   }
 
   /** Whether readers at the hashed revision get this version. */
@@ -102,5 +102,33 @@ export class EtcdHash implements VersionHash {
   #recreatesDeletedKey({ head, revision: { main, sub } }: RetainedVersion): boolean {
     if (main !== this.#range.revision || sub === 0) return false;
     return this.#store.index.find(toBinaryString(head.key), { main, sub: sub - 1 })?.main === main;
+  }
+}
+
+const BUFFER_BYTES = 16 * 1024;
+
+/** Collects short parts, because copying one costs less than a call of `crc32c`. */
+class BufferedCrc {
+  readonly #buffer = new Uint8Array(BUFFER_BYTES);
+  #used = 0;
+  #crc: number;
+
+  constructor(seed: number) {
+    this.#crc = seed;
+  }
+
+  add(part: Uint8Array): this {
+    if (this.#used + part.length <= BUFFER_BYTES) {
+      this.#buffer.set(part, this.#used);
+      this.#used += part.length;
+    } else {
+      this.#crc = crc32c(part, this.value);
+      this.#used = 0;
+    }
+    return this;
+  }
+
+  get value(): number {
+    return crc32c(this.#buffer, this.#crc, 0, this.#used);
   }
 }

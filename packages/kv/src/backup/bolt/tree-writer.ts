@@ -22,6 +22,7 @@ import {
  * the tree would never end in a root.
  */
 const BRANCH_ELEMENTS_MIN = 2;
+const SLAB_BYTES = 16 * PAGE_BYTES;
 
 interface TreeWriterOptions {
   /** Id of the first page to write. */
@@ -52,6 +53,8 @@ export class TreeWriter {
   readonly #levels: Node[] = [new Node()];
   #nextPage: number;
   #lastKey: Uint8Array | undefined;
+  /** Zeros for the next pages. An array for each page would cost more than filling it. */
+  #free: Uint8Array = new Uint8Array(0);
 
   constructor(options: TreeWriterOptions) {
     this.#options = options;
@@ -110,12 +113,19 @@ export class TreeWriter {
     return { id, key: first.key };
   }
 
+  #allocate(bytes: number): Uint8Array {
+    if (this.#free.length < bytes) this.#free = new Uint8Array(Math.max(bytes, SLAB_BYTES));
+    const page = this.#free.subarray(0, bytes);
+    this.#free = this.#free.subarray(bytes);
+    return page;
+  }
+
   #encodePage(
     elements: readonly Element[],
     place: { readonly id: number; readonly pages: number; readonly isLeaf: boolean },
   ): Uint8Array {
     const { id, pages, isLeaf } = place;
-    const page = new Uint8Array(pages * PAGE_BYTES);
+    const page = this.#allocate(pages * PAGE_BYTES);
     const view = viewOf(page);
     const flags = isLeaf ? PAGE_LEAF : PAGE_BRANCH;
     writePageHead(view, { id, flags, count: elements.length, overflow: pages - 1 });

@@ -58,7 +58,7 @@ export async function* writeDatabase(
   writePageHead(viewOf(freelist), head);
   yield freelist;
   const written: Uint8Array[] = [];
-  const trees = writeTrees(buckets, (page) => written.push(page));
+  const trees = writeTrees(buckets, (page) => appendJoined(written, page));
   for (;;) {
     const step = await trees.next();
     yield* written.splice(0);
@@ -67,6 +67,18 @@ export async function* writeDatabase(
     assert(isPlanned, "A bucket gives the same pairs each time");
     return;
   }
+}
+
+/** Joins pages that are adjacent in memory, so that fewer parts pass through the generators. */
+function appendJoined(parts: Uint8Array[], page: Uint8Array): void {
+  const last = parts.at(-1);
+  if (last?.buffer === page.buffer && last.byteOffset + last.length === page.byteOffset) {
+    parts[parts.length - 1] = new Uint8Array(
+      last.buffer,
+      last.byteOffset,
+      last.length + page.length,
+    );
+  } else parts.push(page);
 }
 
 /** Yields after each batch, so that the caller can send its pages. */
