@@ -171,7 +171,12 @@ export const KV_MUTANTS: readonly Mutant[] = [
     file: `${KV}/mvcc/clean-up.ts`,
     edits: [{ find: "if (main > target)", replace: "if (main > target + 1)" }],
     expects: ["linearizable", "watch-reliable", "watch-prev-kv", "members-equal-hash"],
-    hints: { seed: 6 },
+    hints: {
+      seed: 2,
+      members: 1,
+      schedule: [],
+      profile: { ...CONTENDED, keys: 10, compactionMs: 400 },
+    },
   },
   {
     name: "compacted-revision-is-read",
@@ -198,7 +203,7 @@ export const KV_MUTANTS: readonly Mutant[] = [
         replace: "return true;",
       },
     ],
-    expects: ["members-equal-hash"],
+    expects: ["members-equal-hash", "members-equal"],
     hints: { seed: 6, members: 3, faults: ["crash-in-compaction"] },
   },
   {
