@@ -41,6 +41,7 @@ try {
       route: "deployments.apps/shop/api",
       text: "cannot reach the database",
     });
+    await camera.photographTerminal("chaos", ["sagong chaos --duration 12s"]);
     await camera.photographTerminal("terminal", [
       "sagong why https://shop.example.com/api",
       "sagong undo configmap/settings -n shop",

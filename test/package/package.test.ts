@@ -55,6 +55,17 @@ describe("npm pack", () => {
     expect(loadedBytes(join(root, "dist"), command)).toBeLessThan(kilobytes * 1_000);
   });
 
+  it("contains nothing of the simulator", () => {
+    const simulator =
+      /^\/\/ packages\/robustness\/src\/(?:world|disk|member|faults|mutants|simulation|rollout)\/.*/gm;
+    const chunks = join(root, "dist/chunks");
+    const code = readdirSync(chunks)
+      .map((name) => readFileSync(join(chunks, name), "utf8"))
+      .join("\n");
+    expect(code).toContain("// packages/robustness/src/check/");
+    expect(code.match(simulator)).toBeNull();
+  });
+
   it("imports no module of Node that a test can mock, or whose lazy exports slow a start down", () => {
     const read = (name: string): string => readFileSync(join(root, "dist/chunks", name), "utf8");
     const eager = /^import .*"node:(?:https?|net|tls|timers\/promises)";$/m;

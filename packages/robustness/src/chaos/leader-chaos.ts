@@ -45,8 +45,8 @@ const PROGRESS_LIMIT_MS = 30_000;
 /** Time for which a fault goes on beside the new leader. */
 const HOLD_MS = [100, 500] as const;
 const CALM_MS = [200, 600] as const;
-/** A fault needs about this long, so none begins later before the end. */
-const FAULT_MS = 1_000;
+/** A fault and its calm need about this long, so none begins later before the end. */
+const FAULT_MS = 2_000;
 
 export class LeaderChaos {
   readonly #stores: FaultyStores;
@@ -129,8 +129,11 @@ export class LeaderChaos {
     this.#run.traffic.abort();
     await this.#run.monitor.stop();
     await Promise.all(this.#channels.values().map((channel) => channel.close()));
-    // An unfinished run has revisions that no watch has delivered yet.
-    const history = this.#run.judge(this.#isFinished ? {} : { toleratesGaps: true });
+    const history = this.#run.judge({
+      hasInexactCompactions: true,
+      // An unfinished run has revisions that no watch has delivered yet.
+      ...(!this.#isFinished && { toleratesGaps: true }),
+    });
     // Steps that are still running must not change the result.
     const events = [...this.#log.trace];
     const violations = [...this.#log.violations];

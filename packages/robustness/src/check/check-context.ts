@@ -24,6 +24,11 @@ export interface CheckContext {
    */
   readonly compactsItself?: boolean;
   /**
+   * Whether the answer to a compaction may have a later revision than the compaction itself, as in
+   * etcd. If true, compactions count as requests with an unknown outcome.
+   */
+  readonly hasInexactCompactions?: boolean;
+  /**
    * Whether programs outside the history write, too. A revision may then have no event among the
    * history's keys, or events that no recorded request explains.
    */

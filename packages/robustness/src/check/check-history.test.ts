@@ -5,7 +5,17 @@ import { checkHistory } from "./check-history.ts";
 import { GUARANTEES } from "./guarantees.ts";
 import { leaseBounds } from "./lease-bounds.ts";
 import { type ReferenceHistory, referenceHistory } from "./reference-history.ts";
-import { get, history as written, pair, put, putAnswer, rangeAnswer } from "./written-history.ts";
+import {
+  asCompacted,
+  compact,
+  compactAnswer,
+  get,
+  history as written,
+  pair,
+  put,
+  putAnswer,
+  rangeAnswer,
+} from "./written-history.ts";
 
 const right = (seed: number): ReferenceHistory =>
   referenceHistory({
@@ -61,6 +71,17 @@ describe("checkHistory()", () => {
       [3, 4, put("b", "2"), putAnswer(2)],
     );
     expect(names(checkHistory(history))).toContain("no-acknowledged-write-lost");
+  });
+
+  it("accepts a compaction whose answer has a later revision only if the store is inexact", () => {
+    const history = written(
+      [1, 2, put("a", "1"), putAnswer(2)],
+      [3, 8, compact(2), compactAnswer(3)],
+      [4, 5, get("a", 1), asCompacted],
+      [6, 7, put("a", "2"), putAnswer(3)],
+    );
+    expect(names(checkHistory(history))).toEqual(new Set(["linearizable"]));
+    expect(checkHistory(history, { hasInexactCompactions: true })).toEqual([]);
   });
 
   it("detects an acknowledged write that a watch of all keys missed", () => {

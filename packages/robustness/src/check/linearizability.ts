@@ -134,8 +134,9 @@ class OrderChecker {
     this.#context = context;
     this.#sequence = sequence;
     const { lastRevision } = sequence.store;
-    const acknowledged = history.operations
-      .filter((operation) => operation.request.kind === "compact")
+    const { hasInexactCompactions: isInexact = false } = context;
+    const compactions = history.operations.filter(({ request }) => request.kind === "compact");
+    const acknowledged = (isInexact ? [] : compactions)
       .flatMap((operation) => compactionOf(operation, lastRevision))
       .toSorted((a, b) => a.madeAt - b.madeAt || a.revision - b.revision);
     const places: number[] = [];
@@ -150,8 +151,8 @@ class OrderChecker {
       }
     }
     this.#compactions = acknowledged;
-    this.#unknownCompactions = history.operations.filter(
-      ({ request, outcome }) => request.kind === "compact" && outcome.kind === "unknown",
+    this.#unknownCompactions = compactions.filter(
+      ({ outcome }) => outcome.kind === "unknown" || (isInexact && outcome.kind === "answered"),
     );
     this.#places = places;
     this.#time = new RealTimeOrder(place);

@@ -74,7 +74,9 @@ export function timelineOf(run: RecordedRun): Timeline {
     violations.find(({ atMs }) => atMs !== undefined)?.atMs ??
     durationMs;
   const calls = run.history === undefined ? tracedCallSpans(events) : historyCallSpans(run.history);
-  const clients = [...new Set(calls.map(({ who }) => who))].toSorted();
+  const clients = [...new Set(calls.map(({ who }) => who))].toSorted(
+    new Intl.Collator("en", { numeric: true }).compare,
+  );
   const names = ["", ...members, ...clients];
   const laneOf = new Map(names.map((name, i) => [name, i]));
   const drafts = [...faultSpans(events), ...memberSpans(events, { members, durationMs }), ...calls];
@@ -189,7 +191,9 @@ function historyCallSpans({ operations, watches, leases }: History): Draft[] {
     })),
     ...watches.map(({ client, member, key, rangeEnd, startRevision, ...watch }): Draft => {
       const end = rangeEnd === "\0" ? "…" : rangeEnd;
-      const keys = end === undefined ? key : `[${key === "\0" ? "" : key}, ${end})`;
+      const range =
+        key === "\0" && end === "…" ? "all keys" : `[${key === "\0" ? "" : key}, ${end})`;
+      const keys = end === undefined ? key : range;
       const count = watch.responses.reduce((sum, { events }) => sum + events.length, 0);
       return {
         who: client,

@@ -130,7 +130,8 @@ function drawSpan(context, span) {
 /** @param {CanvasRenderingContext2D} context */
 function drawArrows(context) {
   const arrows = arrowsInView();
-  note.textContent = `${seconds(view.fromMs)} to ${seconds(view.toMs)}, ${arrows.length} messages`;
+  note.textContent = `${seconds(view.fromMs)} to ${seconds(view.toMs)}`;
+  if (run.arrows.length > 0) note.textContent += `, ${arrows.length} messages`;
   if (arrows.length > ARROWS_IN_VIEW_MAX) {
     note.textContent += " (come closer to see them)";
     return;

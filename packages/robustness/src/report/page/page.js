@@ -64,14 +64,18 @@ function build() {
 }
 
 function controls() {
-  const boxes = Object.keys(shown).map((kind) => {
-    const box = make("input", { type: "checkbox", checked: true });
-    box.addEventListener("change", () => {
-      shown[kind] = box.checked;
-      redraw();
+  const present = new Set([...run.events, ...run.spans].map(({ kind }) => String(kind)));
+  if (run.arrows.length > 0) present.add("message");
+  const boxes = Object.keys(shown)
+    .filter((kind) => present.has(kind))
+    .map((kind) => {
+      const box = make("input", { type: "checkbox", checked: true });
+      box.addEventListener("change", () => {
+        shown[kind] = box.checked;
+        redraw();
+      });
+      return make("label", {}, [box, kind]);
     });
-    return make("label", {}, [box, kind]);
-  });
   const find = make("input", { type: "search", placeholder: "only with this text" });
   find.addEventListener("input", () => {
     filter.text = find.value.toLowerCase();
