@@ -69,7 +69,7 @@ const CHECK_WORDS: readonly (readonly [CheckName, passed: string, failed: string
     ],
     ["watches", "Watches delivered every event", "A watch was wrong", "events"],
   ];
-const TITLE_COLUMNS = 32;
+const TITLE_COLUMNS = 37;
 const VIOLATIONS_SHOWN_MAX = 2;
 
 export function createReport(settings: ChaosSettings, outcome: ChaosOutcome): ChaosReport {
@@ -161,8 +161,7 @@ function checkLines(
   if (violationCount === 0) {
     const isComplete = doubts.length === 0 && verdict !== "interrupted";
     const title = isComplete ? passed : `${passed} so far`;
-    const width = TITLE_COLUMNS + title.length - passed.length;
-    return [`${isComplete ? good("✓") : dim("-")} ${title.padEnd(width)}${dim(amount)}`];
+    return [`${isComplete ? good("✓") : dim("-")} ${title.padEnd(TITLE_COLUMNS)}${dim(amount)}`];
   }
   const found = `${countText(violationCount)} ${violationCount === 1 ? "violation" : "violations"}`;
   return [

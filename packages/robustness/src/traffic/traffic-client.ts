@@ -77,7 +77,7 @@ export class TrafficClient {
     while (run.nowMs < untilMs && !run.isStopping) {
       // A real clock has advanced since the loop's condition.
       const leftMs = Math.max(0, untilMs - run.nowMs);
-      await run.sleep(Math.min(PAUSE_STEP_MS, run.waitMsMax, leftMs));
+      await run.sleep(Math.min(PAUSE_STEP_MS, run.waitMsMax / 4, leftMs));
     }
   }
 

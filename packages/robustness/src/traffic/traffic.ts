@@ -299,6 +299,9 @@ export class Traffic implements TrafficSurges {
     const countLateStreams = (): number =>
       [...run.openStreams].filter((stream) => !stream.hasReached(revision)).length;
     const isSeen = (): boolean => run.observedRevision >= revision && countLateStreams() === 0;
+    if (Number.isFinite(run.waitMsMax)) {
+      for (const stream of run.openStreams) stream.requestProgress();
+    }
     const isComplete = await run.waitUntil(isSeen, withinMs);
     for (const stream of run.openStreams) {
       if (stream.hasReached(revision)) stream.markWatchesComplete();
