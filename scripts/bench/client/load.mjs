@@ -20,7 +20,8 @@ const CONTENDERS = 8;
 /** @returns {Promise<Client>} */
 async function connectSagong() {
   const { connectStore } = await import("@sagong/kv/public-client");
-  const store = connectStore({ endpoints: endpoint });
+  // A client with a choice of members does more work for each call.
+  const store = connectStore({ endpoints: [endpoint, endpoint] });
   return {
     put: (key) => store.put(key, value),
     get: (key) => store.get(key),

@@ -195,6 +195,8 @@ class HeldLeadership<Value> extends HeldQueuePosition implements Leadership<Valu
     const isLost = this.lost.aborted && !this.#hasResigned;
     await this.release().catch(() => {}); // The lease is no longer renewed, so the key expires.
     if (!isLost) return failure;
+    if (signal.aborted)
+      return failure && !isAbortOf(this.lost, failure.error) ? failure : undefined;
     const text = `The leadership has ended: ${errorText(this.lost.reason)}`;
     throw new Error(text, { cause: failure?.error ?? this.lost.reason });
   }
@@ -207,4 +209,9 @@ function isLoss(error: unknown): boolean {
     isTransient(error) ||
     isEtcdError(error, "leaseNotFound", "tooManyRequests")
   );
+}
+
+/** Whether `error` only reports that `signal` was aborted. */
+function isAbortOf({ reason }: AbortSignal, error: unknown): boolean {
+  return error === reason || (error instanceof Error && error.cause === reason);
 }

@@ -129,6 +129,16 @@ describe("lead()", () => {
     expect([...leaders, await election.leader()]).toEqual([undefined, "ada", undefined]);
   });
 
+  it("rejects if its work fails while it stops", async () => {
+    const stop = new AbortController();
+    const work = (): Promise<void> => {
+      stop.abort();
+      return Promise.reject(new Error("a bug"));
+    };
+    const leading = store.election("boss").lead("ada", work, { signal: stop.signal });
+    await expect(leading).rejects.toThrow("a bug");
+  });
+
   it("resigns and rejects if its work fails, or if the campaign cannot succeed", async () => {
     const election = store.election("boss");
     const work = () => Promise.reject(new Error("a bug"));
