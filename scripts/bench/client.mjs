@@ -1,6 +1,7 @@
 // @ts-check
 /** `npm run bench -- client`: measures `sagong/client` beside npm's `etcd3`, and under faults. */
 import { execFile } from "node:child_process";
+import { once } from "node:events";
 import { promisify } from "node:util";
 import { readCommandLine } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
@@ -88,6 +89,11 @@ async function measureRate(library, { kind, bytes, count }, stores) {
   const write = async () => {
     for (let i = 0; i < (2 * count) / 50; i++) await store.put("watched", value);
   };
-  run.child.stderr?.once("data", () => void Promise.all(Array.from({ length: 50 }, write)));
-  return Math.round(Number((await run).stdout));
+  const writes = async () => {
+    if (kind !== "watch" || !run.child.stdout) return;
+    await once(run.child.stdout, "data");
+    await Promise.all(Array.from({ length: 50 }, write));
+  };
+  const [{ stdout }] = await Promise.all([run, writes()]);
+  return Math.round(Number(stdout.trim().split("\n").at(-1)));
 }

@@ -89,7 +89,7 @@ if (kind === "watch") {
     check(text);
     record();
   });
-  console.error("ready");
+  console.log("ready");
 } else if (kind === "lock") {
   const contend = async () => {
     for (const own = await connect(); ; record()) await (await own.lock())();
