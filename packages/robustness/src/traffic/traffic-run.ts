@@ -77,6 +77,11 @@ export class TrafficRun {
     return this.surroundings.clock.monotonicMs();
   }
 
+  /** Whether the run must end quickly: see `waitMsMax`. */
+  get isHurried(): boolean {
+    return Number.isFinite(this.waitMsMax);
+  }
+
   /** Time until the next burst; 0 while clients are busy and at the end of the run. */
   get quietMs(): number {
     return this.isStopping ? 0 : (this.#rhythm?.quietMs(this.nowMs) ?? 0);

@@ -299,7 +299,7 @@ export class Traffic implements TrafficSurges {
     const countLateStreams = (): number =>
       [...run.openStreams].filter((stream) => !stream.hasReached(revision)).length;
     const isSeen = (): boolean => run.observedRevision >= revision && countLateStreams() === 0;
-    if (Number.isFinite(run.waitMsMax)) {
+    if (run.isHurried) {
       for (const stream of run.openStreams) stream.requestProgress();
     }
     const isComplete = await run.waitUntil(isSeen, withinMs);

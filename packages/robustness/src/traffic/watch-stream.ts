@@ -93,6 +93,8 @@ export class WatchStream {
         this.#heardMs = client.run.nowMs;
         this.#take(response);
         if (this.watches.every(({ isCanceled }) => isCanceled)) break;
+        // etcd ignores progress requests on a stream with a compacted watch.
+        if (response.compactRevision > 0 && client.run.isHurried) break;
         const delayMs = this.#readDelayMs();
         if (delayMs > 0) await client.run.sleep(delayMs);
       }
