@@ -110,7 +110,7 @@ export class JsonGateway {
     }
     // All other kinds of methods were handled above, so this one is unary.
     const answer = await channel.unary(method as UnaryMethod, asked, { signal });
-    response.end(encodeUtf8(JSON.stringify(answer)));
+    response.end(Buffer.from(JSON.stringify(answer))); // A short Buffer needs no memory of its own.
   }
 }
 
@@ -142,7 +142,8 @@ function kindOf({ clientStreaming, serverStreaming }: MethodDescriptorProto): Me
 
 function metadataOf(headers: HttpRequest["headers"]): Metadata {
   const metadata: Record<string, string> = { "grpcgateway-accept": headers["accept"] ?? "" };
-  for (const [name, value = ""] of Object.entries(headers)) {
+  for (const name in headers) {
+    const value = headers[name] ?? "";
     if (name === "authorization") metadata[name] = value;
     if (name.startsWith(METADATA_PREFIX)) metadata[name.slice(METADATA_PREFIX.length)] = value;
   }

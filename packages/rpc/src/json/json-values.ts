@@ -27,7 +27,8 @@ export async function* jsonObjects(
     for (let i = 0; i < part.length; i++) {
       if (!scan.endsWith(part[i] as number)) continue; // The loop keeps the index in range.
       checkSize(heldBytes + i - start, maxBytes);
-      yield parse([...parts, part.subarray(start, i + 1)]);
+      const last = part.subarray(start, i + 1);
+      yield parse(parts.length === 0 ? last : concatBytes([...parts, last]));
       [parts, heldBytes, start] = [[], 0, i + 1];
     }
     if (!scan.isInside) continue;
@@ -67,8 +68,8 @@ class ObjectEndScanner {
   }
 }
 
-function parse(parts: readonly Uint8Array[]): JsonObject {
-  const text = decodeUtf8(concatBytes(parts));
+function parse(bytes: Uint8Array): JsonObject {
+  const text = decodeUtf8(bytes);
   try {
     return JSON.parse(limitJsonDepth(quoteLargeIntegers(text))) as JsonObject; // The text begins with a brace.
   } catch (error) {
