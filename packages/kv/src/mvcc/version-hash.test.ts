@@ -88,6 +88,12 @@ describe("MvccStore.hashKv()", () => {
     expect([afterRewrite, fixture.hashKv()]).toEqual([1931734449, 1084519789]);
   });
 
+  it("equals the hash of etcd 3.7 for values that overflow the buffer", () => {
+    const fixture = new StateFixture();
+    for (const bytes of [9_000, 9_000, 1, 40_000, 16_000, 1]) fixture.put("a", "v".repeat(bytes));
+    expect(fixture.hashKv()).toBe(1701147031);
+  });
+
   it("returns the hash of an earlier revision on request", () => {
     const fixture = new StateFixture();
     for (const [, , change] of HISTORY.slice(0, 3)) change(fixture);
