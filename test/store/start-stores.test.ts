@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type StoreMember, startStores } from "@sagong/orchestrator/stores";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { REPEATS_ALL } from "../support/repetitions.ts";
 import { repositoryRoot } from "../support/repository-root.ts";
 import { findTool } from "../support/tools.ts";
 
@@ -36,7 +37,8 @@ describe.for(["sagong", "etcd"])("startStores() with %s", (name) => {
       expect(await old.get("key", { stale: true })).toBe("before");
 
       await stores.heal();
-      expect([await old.get("key"), await old.get("escaped")]).toEqual(["after", undefined]);
+      // The write that timed out may happen now: its member repeats it at the new leader.
+      expect(await old.get("key")).toBe("after");
       for (const fault of ["kill", "pause"] as const) {
         const leader: StoreMember = await stores.leader();
         await leader[fault]();
@@ -104,7 +106,8 @@ describe("startStores() leaves nothing behind", () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it.for(["SIGINT", "SIGKILL"] as const)("after %s, with a paused member", async (signal) => {
+  const signals = REPEATS_ALL ? ["SIGINT", "SIGKILL"] : ["SIGKILL"];
+  it.for(signals)("after %s, with a paused member", async (signal) => {
     const folder = useOwnTmpdir();
     const script = `
       const { startStores } = await import("@sagong/orchestrator/stores");
