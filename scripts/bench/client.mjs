@@ -41,7 +41,7 @@ const LOADS = [
   ...["put", "get", "watch"].flatMap((kind) =>
     SIZES.map((size) => ({ ...size, kind, name: `${kind}, ${size.name}` })),
   ),
-  { kind: "lock", name: "lock hand-over", bytes: 0, count: 300 },
+  { kind: "lock", name: "lock hand-over", bytes: 0, count: 60 },
 ];
 const isWanted = (/** @type {string} */ name) => name.includes(flags.only ?? "");
 
