@@ -99,7 +99,7 @@ describe("lead()", () => {
     const overload = new RpcError(StatusCode.resourceExhausted, "etcdserver: too many requests");
     vi.spyOn(client, "leaseGrant").mockRejectedValueOnce(overload);
     await using busy = createStoreClient(client, realClock(), seededRandom(1));
-    const work = vi.fn(() => Promise.resolve());
+    const work = vi.fn<() => Promise<void>>(() => Promise.resolve());
     await busy.election("boss").lead("ada", work);
     expect(work).toHaveBeenCalledOnce();
   });
