@@ -48,6 +48,11 @@ export class Configuration {
     return this.tally((id) => isCounted(id) || undefined) === "won";
   }
 
+  /** Whether these two members are a majority without any other. */
+  isMajorityOfTwo(a: NodeId, b: NodeId): boolean {
+    return this.hasMajority((voter) => voter === a || voter === b);
+  }
+
   /** The result of an election. `voteOf` returns a voter's answer, or undefined if it has not answered. */
   tally(voteOf: (id: NodeId) => boolean | undefined): VoteResult {
     let [granted, refused] = [0, 0];

@@ -3,12 +3,15 @@
  * majority has answered a heartbeat that was sent after the read arrived. All waiting reads share
  * one round.
  *
+ * A follower's request needs no round if that follower and the leader are a majority. The request
+ * was sent after the read began and has the leader's term, so it proves as much as such an answer.
+ *
  * A busy leader omits the idle followers that the last round did not need. The regular heartbeat
  * repeats the open round to all, so a silent follower delays reads by one interval at most.
  */
 import { ReadIndexRefusedError } from "./errors.ts";
 import type { LogIndex, NodeId } from "./types.ts";
-import { type PendingRead, ReadIndexQueue } from "./read-index.ts";
+import { type ConfirmedRead, type PendingRead, ReadIndexQueue } from "./read-index.ts";
 import type { Leader, Replication } from "./replication.ts";
 
 /** The answer to a read of this node: the index to wait for, or undefined if there is none. */
@@ -49,18 +52,25 @@ export class LeaderReads {
 
   /** Throws `ReadIndexRefusedError` if the queue is full and the read is this member's own. */
   add(read: PendingRead): void {
-    if (this.#queue.add(read)) return;
-    if (read.from === undefined)
+    const { id, log, configuration } = this.#leader;
+    const { from } = read;
+    if (from !== undefined && this.#isSettled && configuration.isMajorityOfTwo(id, from)) {
+      return this.#confirm({ from, context: read.context, index: log.committed });
+    }
+    if (!this.#queue.add(read) && from === undefined)
       throw new ReadIndexRefusedError("too many reads are waiting for a read index");
   }
 
-  /**
-   * Starts a round for the waiting reads. A leader may do so only after an entry of its own term is
-   * committed (§8).
-   */
+  /** Whether an entry of this term is committed. The commit index may be too low before that (§8). */
+  get #isSettled(): boolean {
+    const { log, term } = this.#leader;
+    return log.termAt(log.committed) === term;
+  }
+
+  /** Starts a round for the waiting reads. */
   flush(): void {
-    const { log, term, id, configuration, config } = this.#leader;
-    if (!this.#queue.hasWaiting || log.termAt(log.committed) !== term) return;
+    const { log, id, configuration, config } = this.#leader;
+    if (!this.#queue.hasWaiting || !this.#isSettled) return;
     const round = this.#queue.begin(id, log.committed);
     const isBusy = this.#roundsSinceBroadcast++ >= config.idleFollowers.appendsATick;
     if (configuration.isAlone(id)) this.onHeartbeatAck(id, round);
@@ -84,20 +94,19 @@ export class LeaderReads {
 
   /** Handles the answer of `from` to a heartbeat of `round`. */
   onHeartbeatAck(from: NodeId, round: number): void {
-    const { id, term, configuration } = this.#leader;
+    const { configuration } = this.#leader;
     const hasQuorum = (acks: ReadonlySet<NodeId>): boolean => {
       const isMajority = configuration.hasMajority((voter) => acks.has(voter));
       if (isMajority) this.#majority = acks;
       return isMajority;
     };
-    for (const read of this.#queue.acknowledge(from, round, hasQuorum)) {
-      const { context, index } = read;
-      if (read.from === undefined) this.#answers.push({ context, index });
-      else {
-        const { from: to } = read;
-        this.#leader.send({ kind: "read-index-response", from: id, to, term, context, index });
-      }
-    }
+    for (const read of this.#queue.acknowledge(from, round, hasQuorum)) this.#confirm(read);
+  }
+
+  #confirm({ from: to, context, index }: ConfirmedRead): void {
+    const { id: from, term } = this.#leader;
+    if (to === undefined) this.#answers.push({ context, index });
+    else this.#leader.send({ kind: "read-index-response", from, to, term, context, index });
   }
 
   /** Counts the answers again after a membership change: they may be a majority of the new configuration. */

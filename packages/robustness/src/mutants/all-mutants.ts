@@ -11,6 +11,7 @@ import type { Mutant } from "./mutant.ts";
 import { PROGRESS_MUTANTS } from "./progress-mutants.ts";
 import { RAFT_MUTANTS } from "./raft-mutants.ts";
 import { ROLLOUT_MUTANTS } from "./rollout-mutants.ts";
+import { ROUND_TRIP_MUTANTS } from "./round-trip-mutants.ts";
 import { SPACE_MUTANTS } from "./space-mutants.ts";
 import { STATE_MUTANTS } from "./state-mutants.ts";
 import { STORAGE_MUTANTS } from "./storage-mutants.ts";
@@ -20,6 +21,7 @@ import { WORKLOAD_MUTANTS } from "./workload-mutants.ts";
 export const MUTANTS: readonly Mutant[] = [
   ...ETCD_MUTANTS,
   ...RAFT_MUTANTS,
+  ...ROUND_TRIP_MUTANTS,
   ...PROGRESS_MUTANTS,
   ...CONDITION_MUTANTS,
   ...MEMBERSHIP_MUTANTS,

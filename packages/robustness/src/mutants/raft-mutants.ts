@@ -311,7 +311,7 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
     file: `${RAFT}/core/leader-reads.ts`,
     edits: [
       {
-        find: "if (!this.#queue.hasWaiting || log.termAt(log.committed) !== term)",
+        find: "if (!this.#queue.hasWaiting || !this.#isSettled)",
         replace: "if (!this.#queue.hasWaiting)",
       },
     ],
