@@ -1,6 +1,7 @@
 /*
  * A model of three store members, for the checker Spin. It covers the places where our Raft leaves
- * the paper: commits before the leader's own sync, rejoining after a lost disk, and automatic repair.
+ * the paper: commits before the leader's own sync, rejoining after a lost disk, automatic repair,
+ * and reads and commits in one round trip from a follower.
  * `npm run verify -- model` checks it. README.md has the bounds and what is left out.
  *
  * Each `d_step` is indivisible: a condition, then its effects. The checker tries them in every order.
@@ -13,6 +14,7 @@ hidden byte TERMS;   /* The highest term, at most 4. */
 hidden byte ENTRIES; /* The length of the longest log, at most 3. */
 hidden byte LOSSES;  /* The number of lost disks. */
 hidden byte DAMAGES; /* The number of damaged databases. With 0, there are no databases or snapshots. */
+hidden byte READS;   /* With 0, there are no reads and no early commits. */
 hidden byte WITHOUT; /* A guard to remove, by its position below. The check must then fail. */
 hidden byte GOAL;    /* A situation to search for, likewise. The check fails when it is found. */
 
@@ -62,6 +64,30 @@ mtype = {
   /* F2: a damaged member does not compact its log. packages/kv/src/state/resettable-state-machine.ts */
   postponeCompaction,
 
+  /* A leader answers reads only after a commit in its term. packages/raft/src/core/leader-reads.ts */
+  readAfterOwnCommit,
+  /* A second member confirms the leader's own reads. packages/raft/src/core/leader-reads.ts */
+  confirmRound,
+  /* A request from a later term confirms nothing. packages/raft/src/core/raft.ts */
+  compareRequestTerm,
+
+  /* E1: the leader announces only entries on its disk. packages/raft/src/core/early-commits.ts */
+  announceSynced,
+  /* E2: the follower commits only entries on its disk. packages/raft/src/core/early-commits.ts */
+  commitSynced,
+  /* E2: the entry is of the leader's term. packages/raft/src/core/early-commits.ts */
+  commitOwnTerm,
+  /* E2: the follower is still in that term. packages/raft/src/core/early-commits.ts */
+  commitInTerm,
+  /* E3: an answer to a rejoining member ends the token. packages/raft/src/core/early-commits.ts */
+  renewTokenOnRejoin,
+  /* E3: a restart does not bring an old token back. packages/raft/src/core/early-commits.ts */
+  renewTokenOnStart,
+  /* E4: a read index covers all announcements. packages/raft/src/core/leader-reads.ts */
+  readAnnounced,
+  /* E4: version 0.3.0 gets that index only once it is committed. packages/raft/src/core/leader-reads.ts */
+  holdAnswers,
+
   /*
    * An assumption, which the code cannot enforce: a member that has lost its disk does not mistake
    * its group for a new one. See B1 in packages/kv/src/cluster/decide-bootstrap.ts
@@ -72,7 +98,9 @@ mtype = {
   commitBeforeSync,   /* Two followers commit an entry that the leader has not synced. */
   leaderLosesCommit,  /* That leader crashes, and its log lacks the committed entry. */
   finishedRejoin,     /* A member that lost a committed entry has it again, and is elected. */
-  finishedRepair      /* A damaged member applies a peer's snapshot and then a held entry. */
+  finishedRepair,     /* A damaged member applies a peer's snapshot and then a held entry. */
+  readAheadOfLeader,  /* A follower's read must see an entry that the leader has not committed. */
+  commitWithoutLeader /* A follower commits an entry after its leader has lost its disk. */
 };
 
 /* Spin numbers these names from the last to the first. */
@@ -118,6 +146,12 @@ typedef Member {
   unsigned database : 9; /* The entries that were applied, as a log. */
   unsigned isHeld : 1;   /* The database is damaged, and entries wait. */
   unsigned floor : 2;    /* The index before the first waiting entry. */
+  unsigned commit : 2;   /* For a leader: its commit index, once that is in its term. */
+  unsigned announced : 2; /* For a leader: the highest index that it has announced. */
+  unsigned noticeTerm : 3; /* The last announcement that was sent to this member. */
+  unsigned noticeIndex : 2;
+  unsigned isTokenOld : 1; /* These two are set only without a guard. */
+  unsigned needsNoToken : 1;
   byte match[3]          /* For a leader: the acknowledgements that were sent to it. */
 };
 Member member[3];
@@ -131,6 +165,16 @@ typedef FormerRequest {
 };
 FormerRequest former;
 
+/* One read at a time is enough, because reads do not affect each other. */
+typedef Read {
+  unsigned term : 3;    /* The term of the request or round, or 0. */
+  unsigned isRound : 1;
+  unsigned mustSee : 2
+};
+Read pending;
+/* The highest commit index that any member has had. A read that begins now must see it. */
+byte visible;
+
 /* The log that each term's leader has sent. Any prefix of it may arrive as an append. */
 short sent[5];
 /* The leader of each term, plus 1. */
@@ -139,8 +183,9 @@ byte leaderOf[5];
 short committed;
 byte losses;
 byte damages;
-/* A number that is used within one step. */
+/* Numbers that are used within one step. */
 hidden byte at;
+hidden short prefix;
 
 #define me    member[id]
 #define NEXT  ((id + 1) % 3)
@@ -153,7 +198,7 @@ bool hasMember1Failed;
 /* ── Properties ──────────────────────────────────────────────────────────────────────────────── */
 
 /* The checker names the violated property by these variables. They are not part of the state. */
-hidden byte oneLeaderPerTerm, noWriteLost, sameEntries, goalIsNotReached;
+hidden byte oneLeaderPerTerm, noWriteLost, sameEntries, noStaleRead, goalIsNotReached;
 
 inline check(property, holds) {
   property = (holds);
@@ -186,9 +231,18 @@ inline checkDatabase() {
 
 inline becomeFollower(m) {
   m.role = FOLLOWER;
+  m.commit = 0;
+  m.announced = 0;
   m.match[0] = 0;
   m.match[1] = 0;
   m.match[2] = 0
+}
+
+inline dropNotice(m) {
+  m.noticeTerm = 0;
+  m.noticeIndex = 0;
+  m.isTokenOld = false;
+  m.needsNoToken = false
 }
 
 /* Nobody takes appends of a term that all members have left. Forgetting them saves many states. */
@@ -211,7 +265,11 @@ inline enterTerm(m, newTerm) {
     becomeFollower(m);
     m.term = newTerm;
     m.hasVoted = false;
-    m.stable = LENGTH(m.log)
+    m.stable = LENGTH(m.log);
+    if
+    :: m.noticeTerm < newTerm && ON(commitInTerm) -> dropNotice(m)
+    :: else
+    fi
   :: else
   fi
 }
@@ -271,19 +329,30 @@ inline countFormerVote() {
 
 /* ── Replication: packages/raft/src/core/replication.ts and append-entries.ts ────────────────── */
 
+inline commitPrefix() {
+  if
+  :: !STARTS_WITH(committed, prefix) ->
+    printf("  entry %d is committed\n", LENGTH(prefix));
+    check(sameEntries, STARTS_WITH(prefix, committed));
+    committed = prefix
+  :: else
+  fi
+}
+
+#define ON_MAJORITY(m, own, a, b) MAX(MIN(m.match[a], m.match[b]), MIN(own, MAX(m.match[a], m.match[b])))
+
 /*
  * Leader m commits the highest index that two members have, if that entry is of its term (§5.4.2).
  * Acknowledgements count as soon as they are sent, because an earlier commit only promises more.
  */
 inline maybeCommit(m, a, b) {
   at = (ON(countOwnDisk) -> m.stable : LENGTH(m.log));
-  at = MAX(MIN(m.match[a], m.match[b]), MIN(at, MAX(m.match[a], m.match[b])));
+  at = ON_MAJORITY(m, at, a, b);
   if
-  :: TERM_AT(m.log, at) == m.term && PREFIX(m.log, at) != PREFIX(committed, at) ->
-    printf("  entry %d is committed\n", at);
-    check(sameEntries, STARTS_WITH(PREFIX(m.log, at), committed));
-    reach(commitBeforeSync, m.stable < at);
-    committed = PREFIX(m.log, at)
+  :: TERM_AT(m.log, at) == m.term ->
+    prefix = PREFIX(m.log, at);
+    commitPrefix();
+    reach(commitBeforeSync, m.stable < at)
   :: else
   fi
 }
@@ -334,17 +403,19 @@ inline accept(t) {
 
 /*
  * The member restarts at once. Its database is only known to be on disk up to the log's start.
- * The step is skipped if the member has nothing to forget.
+ * The step is skipped if the member has nothing to forget. An announcement stays, which allows more
+ * than the code does.
  */
 inline crash() {
   d_step {
-    me.role == LEADER || me.stable < LENGTH(me.log) || me.handed > me.compacted ||
+    me.role == LEADER || me.stable < LENGTH(me.log) || me.handed > me.compacted || me.isTokenOld ||
     (me.role != ASKING && me.point > 0 && !ON(recordPoint)) ->
     printf("%d crashes, and keeps %d entries\n", id, me.stable);
     reach(leaderLosesCommit, me.log == committed && me.stable < LENGTH(committed));
     becomeFollower(me);
     me.log = PREFIX(me.log, me.stable);
     me.point = (ON(recordPoint) -> me.point : 0);
+    me.isTokenOld = false;
     me.handed = me.compacted;
     if
     :: me.isHeld -> me.floor = me.compacted
@@ -378,6 +449,7 @@ inline loseDisk() {
     :: else
     fi;
     eraseLog();
+    dropNotice(me);
     me.role = ASKING;
     me.term = 0;
     me.hasVoted = false;
@@ -406,6 +478,11 @@ inline ask(peer) {
     (member[peer].role != ASKING || !ON(askMembersWithData)) ->
     printf("%d gets an answer from %d\n", id, peer);
     me.answered = me.answered | 1 << peer;
+    if
+    :: !ON(renewTokenOnRejoin) || member[peer].needsNoToken
+    :: !ON(renewTokenOnStart) -> member[peer].isTokenOld = true
+    :: else -> dropNotice(member[peer])
+    fi;
     at = POSITION(ANSWERED_LOG(member[peer]));
     me.point = MAX(me.point, at);
     me.point = MAX(me.point, (ON(answerWithPoint) -> member[peer].point : 0));
@@ -422,6 +499,107 @@ inline ask(peer) {
         me.point = (ON(keepFirstAnswers) -> me.point : 0)
       fi
     fi
+  }
+}
+
+/* ── Early commits: packages/raft/src/core/early-commits.ts ──────────────────────────────────── */
+
+/* For reads, it matters when the leader learns of a commit. Acknowledgements arrive here, or never. */
+inline learnCommit(n) {
+  d_step {
+    me.role == LEADER && n > me.commit && TERM_AT(me.log, n) == me.term &&
+    n <= ON_MAJORITY(me, me.stable, NEXT, OTHER) ->
+    printf("%d learns that entry %d is committed\n", id, n);
+    me.commit = n;
+    me.announced = (me.announced > n -> me.announced : 0);
+    visible = MAX(visible, n)
+  }
+}
+
+/*
+ * The leader has the peer's current token, from a proposal or a read. A leader of version 0.3.0
+ * never takes this step. A follower of that version takes any read index for a commit index.
+ */
+#define SYNCED (ON(announceSynced) -> me.stable : LENGTH(me.log))
+inline announce(peer) {
+  d_step {
+    me.role == LEADER && SYNCED > me.commit && member[peer].role != ASKING &&
+    member[peer].term <= me.term ->
+    printf("%d announces entry %d to %d\n", id, SYNCED, peer);
+    me.announced = SYNCED;
+    member[peer].noticeTerm = me.term;
+    member[peer].noticeIndex = SYNCED;
+    member[peer].isTokenOld = false;
+    member[peer].needsNoToken = !ON(holdAnswers)
+  }
+}
+
+/* Without commitSynced, an append that the follower has received is enough. */
+#define OWN_LOG (ON(commitSynced) -> me.log : sent[me.noticeTerm])
+inline commitEarly(n) {
+  d_step {
+    n <= me.noticeIndex && n <= LENGTH(OWN_LOG) && !me.isTokenOld && me.term >= me.noticeTerm &&
+    (TERM_AT(OWN_LOG, n) == me.noticeTerm || !ON(commitOwnTerm)) ->
+    printf("%d commits entry %d early\n", id, n);
+    reach(commitWithoutLeader, n > LENGTH(committed) && SENDER(me.term).role == ASKING);
+    prefix = PREFIX(OWN_LOG, n);
+    commitPrefix();
+    visible = MAX(visible, n)
+  }
+}
+
+/* ── Reads: packages/raft/src/core/leader-reads.ts ───────────────────────────────────────────── */
+
+/*
+ * A read begins in the step of its request or round, because an earlier one must see less. A leader's
+ * read index only grows, so the model follows only the reads for which it is too low at first.
+ */
+#define READ_INDEX(m) (ON(readAnnounced) -> MAX(m.commit, m.announced) : m.commit)
+#define MAY_ANSWER(m) (m.role == LEADER && (m.commit > 0 || !ON(readAfterOwnCommit)))
+
+inline beginRound() {
+  d_step {
+    pending.term == 0 && MAY_ANSWER(me) && READ_INDEX(me) < visible ->
+    printf("%d begins a round at entry %d\n", id, READ_INDEX(me));
+    check(noStaleRead, ON(confirmRound));
+    pending.term = me.term;
+    pending.isRound = true
+  }
+}
+
+inline answerHeartbeat() {
+  d_step {
+    pending.isRound && me.role == FOLLOWER && me.term <= pending.term &&
+    SENDER(pending.term).role == LEADER && SENDER(pending.term).term == pending.term ->
+    printf("%d confirms the round\n", id);
+    check(noStaleRead, false)
+  }
+}
+
+/* A follower's request is its confirmation. The member may be rejoining. */
+inline requestRead(peer) {
+  d_step {
+    pending.term == 0 && me.role == FOLLOWER && member[peer].role == LEADER &&
+    (me.term == member[peer].term || !ON(compareRequestTerm)) ->
+    printf("%d asks %d for a read index\n", id, peer);
+    reach(readAheadOfLeader, MAY_ANSWER(member[peer]) && member[peer].commit < visible);
+    if
+    :: READ_INDEX(member[peer]) < visible ->
+      pending.term = member[peer].term;
+      pending.mustSee = visible
+    :: else
+    fi
+  }
+}
+
+inline answerRead() {
+  d_step {
+    pending.mustSee > 0 && MAY_ANSWER(me) && me.term == pending.term ->
+    at = READ_INDEX(me);
+    printf("%d answers with entry %d\n", id, at);
+    check(noStaleRead, at >= pending.mustSee);
+    pending.term = 0;
+    pending.mustSee = 0
   }
 }
 
@@ -543,6 +721,19 @@ end:
   od
 }
 
+proctype Reads(byte id) {
+end:
+  do
+  :: learnCommit(1) :: learnCommit(2) :: learnCommit(3)
+  :: announce(NEXT) :: announce(OTHER)
+  :: commitEarly(1) :: commitEarly(2) :: commitEarly(3)
+  :: beginRound()
+  :: answerHeartbeat()
+  :: requestRead(NEXT) :: requestRead(OTHER)
+  :: answerRead()
+  od
+}
+
 /* This process can move in every state in which a write is lost. */
 proctype Watch() {
 end:
@@ -557,6 +748,7 @@ init {
       ENTRIES = atoi(getenv("ENTRIES"));
       LOSSES = atoi(getenv("LOSSES"));
       DAMAGES = atoi(getenv("DAMAGES"));
+      READS = atoi(getenv("READS"));
       WITHOUT = atoi(getenv("WITHOUT"));
       GOAL = atoi(getenv("GOAL"));
     };
@@ -567,6 +759,10 @@ init {
       run Raft(id);
       if
       :: DAMAGES > 0 -> run Database(id)
+      :: else
+      fi;
+      if
+      :: READS > 0 -> run Reads(id)
       :: else
       fi
     };

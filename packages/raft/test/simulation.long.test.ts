@@ -18,6 +18,7 @@ describe("simulate()", () => {
         elections: 0,
         crashes: 0,
         committed: 0,
+        earlyCommits: 0,
         confirmedReads: 0,
         compactions: 0,
         snapshots: 0,
@@ -36,6 +37,7 @@ describe("simulate()", () => {
       expect(total.elections).toBeGreaterThan(SEEDS);
       expect(total.crashes).toBeGreaterThan(SEEDS);
       expect(total.committed).toBeGreaterThan(SEEDS * 3);
+      expect(total.earlyCommits).toBeGreaterThanOrEqual(members === 3 ? SEEDS / 4 : 0);
       expect(total.confirmedReads).toBeGreaterThan(SEEDS);
       expect(total.changes).toBeGreaterThanOrEqual(changes ? SEEDS / 2 : 0);
       expect(total.lostDisks).toBeGreaterThanOrEqual(members === 1 || changes ? 0 : SEEDS / 2);

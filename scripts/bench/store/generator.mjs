@@ -19,8 +19,14 @@ export class LoadGeneratorProcess {
   #child;
   #jobs = 0;
 
-  constructor() {
-    this.#child = fork(PROGRAM, { stdio: ["ignore", "inherit", "inherit", "ipc"] });
+  /** @param {readonly string[]} launcher words before its command, to run it on a member's machine */
+  constructor(launcher = []) {
+    const [execPath, ...execArgv] = [...launcher, process.execPath, ...process.execArgv];
+    this.#child = fork(PROGRAM, {
+      execPath,
+      execArgv,
+      stdio: ["ignore", "inherit", "inherit", "ipc"],
+    });
   }
 
   /**

@@ -41,7 +41,7 @@ export async function buildChecker(folder, { isOptimized }) {
  * @returns {Promise<import("./read-search.mjs").Search & { steps: string[] }>}
  */
 export async function runChecker(folder, { bounds, without = "none", goal = "none", isLarge }) {
-  const parameters = { ...bounds, without: positionOf(without), goal: positionOf(goal) };
+  const parameters = { reads: 0, ...bounds, without: positionOf(without), goal: positionOf(goal) };
   const env = Object.fromEntries(
     Object.entries(parameters).map(([name, value]) => [name.toUpperCase(), String(value)]),
   );

@@ -2,7 +2,7 @@
 /** The checks of Raft's model, with their bounds. packages/raft/model/README.md explains them. */
 
 /**
- * @typedef {{ terms: number, entries: number, losses: number, damages: number }} Bounds
+ * @typedef {{ terms: number, entries: number, losses: number, damages: number, reads?: 1 }} Bounds
  * @typedef {"holds" | "fails" | "reached"} Outcome
  *
  * @typedef {object} Check
@@ -19,10 +19,17 @@ const ONE_LOSS = { terms: 2, entries: 2, losses: 1, damages: 0 };
 const TWO_LOSSES = { terms: 2, entries: 1, losses: 2, damages: 0 };
 const ONE_DAMAGE = { terms: 1, entries: 2, losses: 0, damages: 1 };
 const TWO_DAMAGES = { terms: 2, entries: 1, losses: 0, damages: 2 };
+/** @satisfies {Record<string, Bounds>} */
+const WITH_READS = {
+  READS: { terms: 2, entries: 2, losses: 0, damages: 0, reads: 1 },
+  READS_TERMS: { terms: 4, entries: 1, losses: 0, damages: 0, reads: 1 },
+  READS_LOSS: { terms: 2, entries: 1, losses: 1, damages: 0, reads: 1 },
+};
+const { READS, READS_TERMS, READS_LOSS } = WITH_READS;
 
 /** The properties hold within the small bounds, so a failure there is due to the removed guard. */
 export const SMALL_CHECKS = [
-  ...Object.entries({ NO_FAULT, ONE_LOSS, TWO_LOSSES, ONE_DAMAGE, TWO_DAMAGES }).map(
+  ...Object.entries({ NO_FAULT, ONE_LOSS, TWO_LOSSES, ONE_DAMAGE, TWO_DAMAGES, ...WITH_READS }).map(
     ([name, bounds]) => withAllGuards(name.toLowerCase().replace("_", "-"), bounds),
   ),
   ...withoutEach(NO_FAULT, ["countOwnDisk", "acknowledgeAfterSync"]),
@@ -41,6 +48,18 @@ export const SMALL_CHECKS = [
   ...withoutEach(TWO_LOSSES, ["askMembersWithData", "answerWithPoint", "countOwnVotes"]),
   ...withoutEach(ONE_DAMAGE, ["holdEntries", "reachFloor"]),
   ...withoutEach(TWO_DAMAGES, ["keepLog", "withholdSnapshots", "postponeCompaction"]),
+  ...withoutEach(READS, [
+    "readAfterOwnCommit",
+    "confirmRound",
+    "compareRequestTerm",
+    "announceSynced",
+    "commitSynced",
+    "readAnnounced",
+  ]),
+  ...withoutEach(READS_TERMS, ["commitOwnTerm", "commitInTerm"]),
+  ...withoutEach(READS_LOSS, ["renewTokenOnRejoin", "renewTokenOnStart", "holdAnswers"]),
+  reaching("readAheadOfLeader", READS),
+  reaching("commitWithoutLeader", READS_LOSS),
   reaching("commitBeforeSync", NO_FAULT),
   reaching("leaderLosesCommit", NO_FAULT),
   reaching("finishedRejoin", ONE_LOSS),
@@ -53,6 +72,16 @@ export const FULL_CHECKS = [
   withAllGuards("full-two-losses", { terms: 3, entries: 2, losses: 2, damages: 0 }),
   withAllGuards("full-two-damages", { terms: 2, entries: 2, losses: 0, damages: 2 }),
   withAllGuards("full-loss-and-damage", { terms: 2, entries: 2, losses: 1, damages: 1 }),
+  withAllGuards("full-reads", { terms: 3, entries: 2, losses: 0, damages: 0, reads: 1 }),
+  withAllGuards("full-reads-two-losses", { terms: 2, entries: 2, losses: 2, damages: 0, reads: 1 }),
+  withAllGuards("full-reads-three-terms", {
+    terms: 3,
+    entries: 1,
+    losses: 2,
+    damages: 0,
+    reads: 1,
+  }),
+  withAllGuards("full-reads-and-damage", { terms: 2, entries: 1, losses: 1, damages: 1, reads: 1 }),
 ].map((check) => ({ ...check, isLarge: true }));
 
 /** @param {string} name @param {Bounds} bounds @returns {Check} */

@@ -25,7 +25,6 @@ function setup() {
     },
     reads: { wait: () => new Promise((resolve) => rounds.push(resolve)) },
     raft: {
-      status,
       onLeaderChange: (added) => {
         listener = added;
         return () => {};
@@ -67,15 +66,6 @@ describe("LeaderConfirmation", () => {
     await confirm();
     machine.suspendedMs = 14_000;
     expect(isCurrent()).toBe(false);
-  });
-
-  it("is not valid while a committed entry is unapplied", async () => {
-    const { machine, isCurrent, confirm } = setup();
-    await confirm();
-    machine.commitIndex++;
-    expect(isCurrent()).toBe(false);
-    machine.appliedIndex++;
-    expect(isCurrent()).toBe(true);
   });
 
   it("serves a steady stream of renewals without waiting, with one confirmation round per 50 ms", async () => {

@@ -22,7 +22,7 @@ const CONFIRMED_MS = 100;
 export const FORMER_LEADER_MS: number = 1.25 * CONFIRMED_MS;
 
 interface LeaderConfirmationOptions {
-  readonly raft: Pick<RaftNode, "status" | "onLeaderChange">;
+  readonly raft: Pick<RaftNode, "onLeaderChange">;
   readonly reads: Pick<LinearizableReads, "wait">;
   readonly clock: Clock;
 }
@@ -48,17 +48,15 @@ export class LeaderConfirmation {
   }
 
   /**
-   * Returns true if a majority has confirmed this leader recently, and all committed entries are
-   * applied. Begins the next round early, so that a steady flow of renewals never waits.
+   * Returns true if a majority has confirmed this leader recently. Begins the next round early, so
+   * that a steady flow of renewals never waits.
    */
   checkCurrent(nowMs: number): boolean {
-    const { raft, clock } = this.#options;
+    const { clock } = this.#options;
     const ageMs = Math.max(nowMs - this.#confirmedMs, clock.wallMs() - this.#confirmedWallMs);
     if (ageMs >= CONFIRMED_MS) return false;
     if (ageMs >= CONFIRMED_MS / 2 && !this.#isRefreshing) void this.#refresh();
-    // Followers can commit and apply a revocation before the leader's own disk has written it.
-    const { appliedIndex, commitIndex } = raft.status();
-    return appliedIndex >= commitIndex;
+    return true;
   }
 
   /** Waits for a linearizable read. The caller must check that this member still leads. */

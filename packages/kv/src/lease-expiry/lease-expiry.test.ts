@@ -28,7 +28,7 @@ function setup(options: { revokeFails?: boolean } = {}) {
     lastIndex: state.lastIndex,
   });
   let reads = 0;
-  const leadership = { isCurrent: true, confirmed: Promise.resolve() };
+  const leadership = { isCurrent: true, isRevoking: false, confirmed: Promise.resolve() };
   const expiry = new LeaseExpiry({
     lessor,
     applied,
@@ -42,7 +42,7 @@ function setup(options: { revokeFails?: boolean } = {}) {
         return () => {};
       },
     },
-    isRevocationPending: () => false,
+    isRevocationPending: () => leadership.isRevoking,
     readKeys: async (id) => [Uint8Array.of(Number(id))],
     confirmation: {
       checkCurrent: () => leadership.isCurrent,
@@ -66,6 +66,16 @@ function setup(options: { revokeFails?: boolean } = {}) {
 }
 
 describe("LeaseExpiry", () => {
+  it("does not renew a lease whose revocation a follower may have applied", async () => {
+    const { clock, lessor, expiry, become, leadership } = setup();
+    await become("leader", 2);
+    lessor.grant(7n, 5, clock.monotonicMs());
+    leadership.isRevoking = true;
+    const renewal = expiry.renew(7n);
+    lessor.revoke(7n);
+    expect(await renewal).toBe(0);
+  });
+
   it("revokes expired leases, and passes along the Raft term in which it detected the expiry", async () => {
     const { clock, lessor, revoked, become } = setup();
     await become("leader", 2);

@@ -11,8 +11,8 @@
  * K3 a client is told that its lease does not exist only after a linearizable read, because a
  *    leader that lags behind in applying entries may not know the lease yet. A lease that has
  *    expired exists until its revocation is applied, because a new leader would renew it.
- * K4 a leader renews a lease only if its state is current (leader-confirmation.ts), or if the
- *    unapplied entries do not revoke the lease (pending-revocations.ts).
+ * K4 a leader renews a lease only if a majority has confirmed it (leader-confirmation.ts), and no
+ *    entry that a follower may have applied revokes the lease (pending-revocations.ts).
  */
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
 import type { RaftNode, RaftStatus } from "@sagong/raft";
@@ -88,9 +88,10 @@ export class LeaseExpiry {
 
   /** Returns the granted TTL in seconds, or 0 if the lease does not exist. Call it only if this member is primary. */
   renew(id: bigint): number | Promise<number> {
-    const { clock, confirmation } = this.#options;
+    const { clock, confirmation, isRevocationPending } = this.#options;
     const nowMs = clock.monotonicMs();
-    const ttl = confirmation.checkCurrent(nowMs) ? this.#renewNow(id, nowMs) : undefined;
+    const isCurrent = confirmation.checkCurrent(nowMs) && !isRevocationPending(id);
+    const ttl = isCurrent ? this.#renewNow(id, nowMs) : undefined;
     return ttl ?? this.#renewLater(id);
   }
 

@@ -1,5 +1,5 @@
 /** One line of text per message and entry, for golden files and logs. */
-import type { Message } from "./message.ts";
+import type { Announcement, Message } from "./message.ts";
 import type { Entry } from "./types.ts";
 
 export function describeMessage(message: Message): string {
@@ -12,7 +12,7 @@ export function describeMessage(message: Message): string {
         ? `${head} rejected=${message.index} hint=${message.hintIndex}@${message.hintTerm}`
         : `${head} match=${message.index}`;
     case "commit":
-      return `${head} at=${message.index}@${message.logTerm} commit=${message.commit}`;
+      return `${head} at=${message.index}@${message.logTerm} commit=${message.commit}${describeAnnouncement(message.announcement)}`;
     case "heartbeat":
       return `${head} commit=${message.commit} round=${message.round}${message.resigns ? " resigns" : ""}`;
     case "heartbeat-response":
@@ -26,11 +26,11 @@ export function describeMessage(message: Message): string {
     case "snapshot":
       return `${head} at=${message.metadata.index}@${message.metadata.term}`;
     case "propose":
-      return `${head} ${message.data.length} entries`;
+      return `${head} ${message.data.length} entries${describeToken(message.token)}`;
     case "read-index":
-      return `${head} context=${message.context}`;
+      return `${head} context=${message.context}${describeToken(message.token)}`;
     case "read-index-response":
-      return `${head} context=${message.context} index=${message.index}`;
+      return `${head} context=${message.context} index=${message.index}${describeAnnouncement(message.announcement)}`;
     case "timeout-now":
       return head;
   }
@@ -38,4 +38,12 @@ export function describeMessage(message: Message): string {
 
 export function describeEntry(entry: Entry): string {
   return `${entry.index}@${entry.term}`;
+}
+
+function describeAnnouncement(announcement: Announcement | undefined): string {
+  return announcement ? ` announced=${announcement.index}${describeToken(announcement.token)}` : "";
+}
+
+function describeToken(token: number | undefined): string {
+  return token === undefined ? "" : ` token=${token}`;
 }

@@ -6,10 +6,16 @@
  * A follower's request needs no round if that follower and the leader are a majority. The request
  * was sent after the read began and has the leader's term, so it proves as much as such an answer.
  *
+ * A read index includes announced entries (E4 in early-commits.ts). It reaches the reader only once
+ * it is committed, because a later leader may never commit that many entries. A follower with a
+ * token waits for that itself. The leader waits for other followers, which take the index as committed.
+ *
  * A busy leader omits the idle followers that the last round did not need. The regular heartbeat
  * repeats the open round to all, so a silent follower delays reads by one interval at most.
  */
+import type { EarlyCommits } from "./early-commits.ts";
 import { ReadIndexRefusedError } from "./errors.ts";
+import type { ReadIndexResponse } from "./message.ts";
 import type { LogIndex, NodeId } from "./types.ts";
 import { type ConfirmedRead, type PendingRead, ReadIndexQueue } from "./read-index.ts";
 import type { Leader, Replication } from "./replication.ts";
@@ -20,18 +26,25 @@ export interface ReadAnswer {
   readonly index: LogIndex | undefined;
 }
 
+/** Maximum number of reads that wait for a commit. Further ones are dropped, and their members ask again. */
+const HELD_MAX = 100_000;
+
 export class LeaderReads {
   readonly #leader: Leader;
   readonly #replication: Replication;
+  readonly #earlyCommits: EarlyCommits;
   readonly #queue = new ReadIndexQueue();
+  /** Confirmed reads whose index is not committed yet. */
+  readonly #held: ConfirmedRead[] = [];
   #answers: ReadAnswer[] = [];
   /** The members that confirmed the last round. */
   #majority: ReadonlySet<NodeId> | undefined;
   #roundsSinceBroadcast = 0;
 
-  constructor(leader: Leader, replication: Replication) {
+  constructor(leader: Leader, replication: Replication, earlyCommits: EarlyCommits) {
     this.#leader = leader;
     this.#replication = replication;
+    this.#earlyCommits = earlyCommits;
   }
 
   get hasAnswers(): boolean {
@@ -45,20 +58,36 @@ export class LeaderReads {
     return answers;
   }
 
-  /** Adds an answer that came from a remote leader, or a refusal. */
-  answer(answer: ReadAnswer): void {
-    this.#answers.push(answer);
+  /** Handles the leader's answer to a read of this member. */
+  onResponse({ context, index, announcement }: ReadIndexResponse): void {
+    if (!announcement) return void this.#answers.push({ context, index });
+    this.#earlyCommits.onAnnouncement(announcement);
+    this.#confirm({ from: undefined, context, index: announcement.index });
   }
 
   /** Throws `ReadIndexRefusedError` if the queue is full and the read is this member's own. */
   add(read: PendingRead): void {
-    const { id, log, configuration } = this.#leader;
+    const { id, configuration } = this.#leader;
     const { from } = read;
     if (from !== undefined && this.#isSettled && configuration.isMajorityOfTwo(id, from)) {
-      return this.#confirm({ from, context: read.context, index: log.committed });
+      return this.#answerRequest(from, read);
     }
     if (!this.#queue.add(read) && from === undefined)
       throw new ReadIndexRefusedError("too many reads are waiting for a read index");
+  }
+
+  #answerRequest(to: NodeId, { context, token }: PendingRead): void {
+    const { id: from, term, log } = this.#leader;
+    const index = this.#readIndex;
+    if (token === undefined || index === log.committed) {
+      return this.#confirm({ from: to, context, index });
+    }
+    const answer = { kind: "read-index-response", from, to, term, context } as const;
+    this.#leader.send({ ...answer, index: log.committed, announcement: { index, token } });
+  }
+
+  get #readIndex(): LogIndex {
+    return Math.max(this.#leader.log.committed, this.#earlyCommits.announced);
   }
 
   /** Whether an entry of this term is committed. The commit index may be too low before that (§8). */
@@ -67,11 +96,14 @@ export class LeaderReads {
     return log.termAt(log.committed) === term;
   }
 
-  /** Starts a round for the waiting reads. */
+  /** Answers the held reads that a commit has reached, and starts a round for the waiting reads. */
   flush(): void {
     const { log, id, configuration, config } = this.#leader;
+    if (this.#held.some(({ index }) => index <= log.committed)) {
+      for (const read of this.#held.splice(0)) this.#confirm(read);
+    }
     if (!this.#queue.hasWaiting || !this.#isSettled) return;
-    const round = this.#queue.begin(id, log.committed);
+    const round = this.#queue.begin(id, this.#readIndex);
     const isBusy = this.#roundsSinceBroadcast++ >= config.idleFollowers.appendsATick;
     if (configuration.isAlone(id)) this.onHeartbeatAck(id, round);
     else this.#sendHeartbeats(false, isBusy ? this.#majority : undefined);
@@ -103,9 +135,12 @@ export class LeaderReads {
     for (const read of this.#queue.acknowledge(from, round, hasQuorum)) this.#confirm(read);
   }
 
-  #confirm({ from: to, context, index }: ConfirmedRead): void {
-    const { id: from, term } = this.#leader;
-    if (to === undefined) this.#answers.push({ context, index });
+  #confirm(read: ConfirmedRead): void {
+    const { id: from, term, log } = this.#leader;
+    const { from: to, context, index } = read;
+    if (index > log.committed) {
+      if (this.#held.length < HELD_MAX) this.#held.push(read);
+    } else if (to === undefined) this.#answers.push({ context, index });
     else this.#leader.send({ kind: "read-index-response", from, to, term, context, index });
   }
 
@@ -116,11 +151,9 @@ export class LeaderReads {
     this.onHeartbeatAck(id, this.#queue.openRound);
   }
 
-  /**
-   * Refuses all waiting reads, because they can no longer be confirmed after leadership has ended.
-   */
+  /** Refuses all waiting reads, because they can no longer be answered after a change of leader. */
   end(): void {
-    for (const { from, context } of this.#queue.reset()) {
+    for (const { from, context } of [...this.#held.splice(0), ...this.#queue.reset()]) {
       if (from === undefined) this.#answers.push({ context, index: undefined });
     }
   }

@@ -6,6 +6,7 @@
  * Call the methods only while this member leads, between `begin` and `end`.
  */
 import { applyChange, encodeChange, type MemberChange } from "./configuration-change.ts";
+import type { EarlyCommits } from "./early-commits.ts";
 import type { ElectionTimer } from "./election-timer.ts";
 import { ProposalRefusedError } from "./errors.ts";
 import { LeaderReads } from "./leader-reads.ts";
@@ -17,6 +18,7 @@ import type { Entry, EntryKind, LogIndex, NodeId } from "./types.ts";
 /** The member that leads. */
 export interface LeadingMember extends Leader {
   readonly isLeader: boolean;
+  readonly earlyCommits: EarlyCommits;
   /** Ends the leadership. `successor` is the member that this one has asked to take over. */
   stepDown(successor?: NodeId): void;
 }
@@ -53,7 +55,7 @@ export class Leadership {
     this.#member = member;
     this.#electionTimer = electionTimer;
     this.replication = new Replication(member);
-    this.reads = new LeaderReads(member, this.replication);
+    this.reads = new LeaderReads(member, this.replication, member.earlyCommits);
     this.#resignation = new ResignationMonitor(member, this.replication.progress);
   }
 
@@ -61,6 +63,7 @@ export class Leadership {
     const { configuration, id, log } = this.#member;
     this.#electionTimer.resetElapsed();
     this.#heartbeatElapsed = 0;
+    this.#member.earlyCommits.announced = 0;
     this.replication.begin();
     this.#resignation.begin();
     // Append an entry of our own term, so that earlier entries can be committed (§5.4.2, §8).
@@ -72,6 +75,7 @@ export class Leadership {
   end(): void {
     this.replication.end();
     this.reads.end();
+    this.#member.earlyCommits.end();
     this.#transferTarget = undefined;
     this.#leavesAt = undefined;
   }
@@ -127,6 +131,7 @@ export class Leadership {
   /** Appends one entry per item of `data`. */
   propose(data: readonly Uint8Array[]): void {
     this.#append(data);
+    this.#member.earlyCommits.onProposed();
     this.replication.broadcast();
   }
 

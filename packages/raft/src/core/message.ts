@@ -11,6 +11,12 @@ interface Envelope {
   readonly term: Term;
 }
 
+/** The leader's disk has its log up to `index`. `token` is from the follower's request (early-commits.ts). */
+export interface Announcement {
+  readonly index: LogIndex;
+  readonly token: number;
+}
+
 /** Leader to follower: the entries after (prevIndex, prevTerm), and the commit index (§5.3). */
 export interface Append extends Envelope {
   readonly kind: "append";
@@ -44,6 +50,7 @@ interface Commit extends Envelope {
   readonly index: LogIndex;
   readonly logTerm: Term;
   readonly commit: LogIndex;
+  readonly announcement?: Announcement | undefined;
 }
 
 /** Leader to follower: proof of leadership. `round` is the read round that waits for answers, or 0. */
@@ -102,18 +109,24 @@ export interface Propose extends Envelope {
   readonly kind: "propose";
   /** Batches of proposals. A leader may merge them with its own. */
   readonly data: readonly Uint8Array[];
+  /** Set if the follower asks for an announcement. */
+  readonly token?: number | undefined;
 }
 
 /** Follower to leader: confirm a read index for the request `context` (thesis §6.4). */
 interface ReadIndexRequest extends Envelope {
   readonly kind: "read-index";
   readonly context: number;
+  /** Set if the follower understands an announcement in the answer. */
+  readonly token?: number | undefined;
 }
 
-interface ReadIndexResponse extends Envelope {
+/** `index` is committed. If there is an announcement, the read must wait for that index instead. */
+export interface ReadIndexResponse extends Envelope {
   readonly kind: "read-index-response";
   readonly context: number;
   readonly index: LogIndex;
+  readonly announcement?: Announcement | undefined;
 }
 
 /** Leader to its chosen successor: start a campaign at once (thesis §3.10). */

@@ -25,6 +25,7 @@ import {
   isStalled,
   NO_WAITS,
 } from "./disk-waits.ts";
+import { EarlyCommits } from "./early-commits.ts";
 import {
   commitFromCandidate,
   Election,
@@ -38,7 +39,7 @@ import { ProposalRefusedError, ReadIndexRefusedError } from "./errors.ts";
 import type { LeaderReads } from "./leader-reads.ts";
 import { Leadership, type Refusal, toRefusalError } from "./leadership.ts";
 import type { RaftLog } from "./log.ts";
-import type { Heartbeat, Message, Vote, VoteResponse } from "./message.ts";
+import type { Heartbeat, Message, Propose, Vote, VoteResponse } from "./message.ts";
 import { isLeaderMessage } from "./message.ts";
 import { furthestLogPoint, isBehind } from "./rejoin-after-disk-loss.ts";
 import type { Replication } from "./replication.ts";
@@ -60,10 +61,11 @@ export class Raft {
   isIdle = false;
   /** The durations of the disk's current writes. The owner sets them. */
   diskWaits: DiskWriteDurations = NO_WAITS;
-  /** A positive number that no former process of this member has used. The owner sets it. */
+  /** A positive number, far from those of this member's former processes. The owner sets it. */
   runId: number | undefined;
   /** Messages since the owner last took them. */
   outbox: Message[] = [];
+  readonly earlyCommits: EarlyCommits = new EarlyCommits(this);
   readonly reads: LeaderReads;
   readonly replication: Replication;
   readonly #leadership: Leadership;
@@ -126,6 +128,7 @@ export class Raft {
    */
   handleRejoin(id: NodeId): LogPosition {
     this.replication.restart(id);
+    this.earlyCommits.onRejoinAnswer();
     const { term, log } = this;
     const own = { term, lastTerm: log.lastTerm, lastIndex: log.lastIndex };
     return this.#rejoinPoint ? furthestLogPoint([own, this.#rejoinPoint]) : own;
@@ -186,9 +189,16 @@ export class Raft {
     if (this.role === "leader") {
       this.#leadership.propose(data);
     } else if (this.#proposalTarget !== undefined) {
-      const { id: from, term } = this;
-      this.send({ kind: "propose", from, to: this.#proposalTarget, term, data });
+      const { id: from, term, earlyCommits } = this;
+      const token = earlyCommits.isWanted ? earlyCommits.token : undefined;
+      this.send({ kind: "propose", from, to: this.#proposalTarget, term, data, token });
     }
+  }
+
+  /** Called when a follower has forwarded proposals, before they become entries. */
+  onForwarded(message: Propose): void {
+    this.replication.markActive(message.from);
+    if (this.role === "leader") this.earlyCommits.onForwarded(message);
   }
 
   get #proposalTarget(): NodeId | undefined {
@@ -213,7 +223,8 @@ export class Raft {
   readIndex(context: number): void {
     if (this.role === "leader") return this.reads.add({ from: undefined, context });
     if (this.leader === undefined) throw new ReadIndexRefusedError("there is no leader to ask");
-    this.send({ kind: "read-index", from: this.id, to: this.leader, term: this.term, context });
+    const { id: from, leader: to, term } = this;
+    this.send({ kind: "read-index", from, to, term, context, token: this.earlyCommits.token });
   }
 
   /** Hands leadership to `target` (thesis §3.10). The owner sees success as a change of leader. */
@@ -241,7 +252,9 @@ export class Raft {
   /** Entries up to (index, term) are on disk. A leader then counts itself (thesis §10.2.1). */
   onPersisted(index: LogIndex, term: Term): void {
     this.log.stableTo(index, term);
-    if (this.role === "leader") this.#leadership.maybeCommit();
+    if (this.role !== "leader") return this.earlyCommits.maybeCommit();
+    this.#leadership.maybeCommit();
+    this.earlyCommits.announce();
   }
 
   step(message: Message): void {
@@ -269,6 +282,7 @@ export class Raft {
         if (this.log.termAt(message.index) === message.logTerm) {
           this.log.commitTo(Math.min(message.commit, message.index));
         }
+        if (message.announcement) this.earlyCommits.onAnnouncement(message.announcement);
         return;
       case "heartbeat":
         return this.#onHeartbeat(message);
@@ -279,7 +293,7 @@ export class Raft {
         if (this.role === "leader") this.#leadership.onHeartbeatResponse(message);
         return;
       case "propose":
-        this.replication.markActive(message.from);
+        this.onForwarded(message);
         // The follower regards this member as its leader, because a leadership transfer to this
         // member was lost.
         if (message.from === this.leader) return this.#campaign("vote", { transfer: true });
@@ -296,7 +310,7 @@ export class Raft {
       case "read-index-response":
         // The notice of this commit may wait behind large appends.
         commitFromHeartbeat(this, message.index);
-        return this.reads.answer({ context: message.context, index: message.index });
+        return this.reads.onResponse(message);
       case "timeout-now":
         if (this.role !== "leader" && !this.isStalled) this.#campaign("vote", { transfer: true });
         return;

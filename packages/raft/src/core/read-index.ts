@@ -9,11 +9,12 @@ import type { LogIndex, NodeId } from "./types.ts";
 export interface PendingRead {
   readonly from: NodeId | undefined;
   readonly context: number;
+  readonly token?: number | undefined;
 }
 
 interface Round {
   readonly number: number;
-  /** The commit index when the round began. The reads of the round must see it. */
+  /** The read index when the round began. The reads of the round must see it. */
   readonly index: LogIndex;
   readonly reads: readonly PendingRead[];
   readonly acks: Set<NodeId>;
@@ -51,9 +52,9 @@ export class ReadIndexQueue {
   }
 
   /** Turns the waiting reads into a round. The caller must then send its heartbeats. */
-  begin(self: NodeId, commit: LogIndex): number {
+  begin(self: NodeId, index: LogIndex): number {
     const number = ++this.#lastRound;
-    this.#rounds.push({ number, index: commit, reads: this.#waiting, acks: new Set([self]) });
+    this.#rounds.push({ number, index, reads: this.#waiting, acks: new Set([self]) });
     this.#waiting = [];
     return number;
   }

@@ -287,6 +287,8 @@ export interface PeerMessage {
   readonly idle: boolean;
   readonly resigns: boolean;
   readonly stalled: boolean;
+  readonly token: number;
+  readonly announced: number;
 }
 
 function createPeerMessage(fields: Partial<PeerMessage> = {}): PeerMessage {
@@ -308,6 +310,8 @@ function createPeerMessage(fields: Partial<PeerMessage> = {}): PeerMessage {
     idle: fields.idle ?? false,
     resigns: fields.resigns ?? false,
     stalled: fields.stalled ?? false,
+    token: fields.token ?? 0,
+    announced: fields.announced ?? 0,
   };
 }
 
@@ -329,6 +333,8 @@ function writePeerMessage(message: PeerMessage, writer: Writer): void {
   if (message.idle) { writer.uint32(120); writer.bool(message.idle); }
   if (message.resigns) { writer.uint32(128); writer.bool(message.resigns); }
   if (message.stalled) { writer.uint32(136); writer.bool(message.stalled); }
+  if (message.token !== 0) { writer.uint32(144); writer.uint64(message.token); }
+  if (message.announced !== 0) { writer.uint32(152); writer.uint64(message.announced); }
 }
 
 function readPeerMessage(reader: Reader, end: number): PeerMessage {
@@ -349,6 +355,8 @@ function readPeerMessage(reader: Reader, end: number): PeerMessage {
   let idle_: boolean = false;
   let resigns_: boolean = false;
   let stalled_: boolean = false;
+  let token_: number = 0;
+  let announced_: number = 0;
   while (reader.position < end) {
     const tag = reader.tag();
     switch (tag) {
@@ -369,10 +377,12 @@ function readPeerMessage(reader: Reader, end: number): PeerMessage {
       case 120: idle_ = reader.bool(); break;
       case 128: resigns_ = reader.bool(); break;
       case 136: stalled_ = reader.bool(); break;
+      case 144: token_ = reader.uint64(); break;
+      case 152: announced_ = reader.uint64(); break;
       default: reader.skip(tag);
     }
   }
-  return { kind: kind_, from: from_, to: to_, term: term_, index: index_, logTerm: logTerm_, commit: commit_, entries: entries_, rejected: rejected_, hintIndex: hintIndex_, hintTerm: hintTerm_, context: context_, transfer: transfer_, data: data_, idle: idle_, resigns: resigns_, stalled: stalled_ };
+  return { kind: kind_, from: from_, to: to_, term: term_, index: index_, logTerm: logTerm_, commit: commit_, entries: entries_, rejected: rejected_, hintIndex: hintIndex_, hintTerm: hintTerm_, context: context_, transfer: transfer_, data: data_, idle: idle_, resigns: resigns_, stalled: stalled_, token: token_, announced: announced_ };
 }
 
 export const PeerMessage: MessageType<PeerMessage> = messageType("sagong.raft.PeerMessage", {

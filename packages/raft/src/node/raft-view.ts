@@ -17,6 +17,8 @@ export interface RaftView {
   /** The current configuration. Each change creates a new object. */
   readonly configuration: Pick<ConfState, "voters">;
   readonly log: RaftLogView;
+  /** For a leader: followers may have applied entries up to `announced`, even beyond its commit index. */
+  readonly earlyCommits: { readonly announced: LogIndex };
 }
 
 export interface RaftLogView {

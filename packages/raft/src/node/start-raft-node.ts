@@ -51,6 +51,13 @@ import { WaitingProposals } from "./waiting-proposals.ts";
  * worthwhile.
  */
 const LITTLE_BYTES = 4_096;
+/** The handshakes of TCP, TLS, HTTP/2 and the stream, and the way of the first message. */
+const RECONNECT_ROUND_TRIPS = 4.5;
+/**
+ * A follower asks for early commits if a round trip takes as long as this many writes of its log.
+ * They save it a round trip, but reads at other members may wait for one of its writes.
+ */
+const EARLY_COMMIT_WRITES = 2;
 
 export async function startRaftNode(
   options: RaftNodeOptions,
@@ -86,6 +93,7 @@ class Node implements RaftNode, MemberHost {
   /** The last message of each peer, kept while this member does not take part yet. */
   #earlyMessages: Map<NodeId, Message> | undefined;
   readonly #ticker = new Ticker(this, this.#diskWatch, () => this.#runPass());
+  #lastWriteMs = 0;
   #isStopped = false;
 
   constructor(
@@ -145,7 +153,7 @@ class Node implements RaftNode, MemberHost {
       streamEnded: () => this.#ticker.stayAwake(),
       unreachable: (peer) => {
         this.#ticker.stayAwake();
-        const reconnectMs = this.dependencies.transport.reconnectMs?.(peer) ?? 0;
+        const reconnectMs = RECONNECT_ROUND_TRIPS * this.#roundTripMs(peer);
         this.raw.raft.reportUnreachable(peer, Math.floor(reconnectMs / this.options.heartbeatMs));
         // A peer still counts as reachable if a full queue has dropped a message.
         if (!this.dependencies.transport.isReachable(peer)) this.#leaderWatch.onUnreachable(peer);
@@ -360,7 +368,9 @@ class Node implements RaftNode, MemberHost {
       return isBusy;
     }
     this.tasks.run("persist", async () => {
+      const beganMs = this.dependencies.clock.monotonicMs();
       await this.disk.write({ hardState: hardState ?? this.raw.currentHardState, entries });
+      this.#lastWriteMs = this.dependencies.clock.monotonicMs() - beganMs;
       if (this.#isStopped) return;
       this.#dispatch(afterPersist);
       this.raw.advance();
@@ -388,7 +398,15 @@ class Node implements RaftNode, MemberHost {
     this.#proposals.onLeader();
     // The successor of a removed leader has a later term. It gets an empty message, and campaigns.
     if (raft.leader === undefined) this.#proposals.clear();
-    if (refusal === undefined) this.raw.propose(this.#proposals.take());
+    if (refusal !== undefined) return;
+    raft.earlyCommits.isWanted =
+      raft.leader !== undefined &&
+      this.#roundTripMs(raft.leader) > EARLY_COMMIT_WRITES * this.#lastWriteMs;
+    this.raw.propose(this.#proposals.take());
+  }
+
+  #roundTripMs(peer: NodeId): number {
+    return this.dependencies.transport.roundTripMs?.(peer) ?? 0;
   }
 
   /** Sends messages. Returns true if there were any. */
@@ -437,7 +455,7 @@ class Node implements RaftNode, MemberHost {
   #queueForwarded(message: Propose): void {
     const { role, term } = this.raw.raft;
     this.#notices.onForwarded();
-    this.raw.raft.replication.markActive(message.from);
+    this.raw.raft.onForwarded(message);
     this.#proposals.enterTerm(term);
     if (role === "leader" && message.term === term) this.#proposals.addForwarded(message);
     const isLeading = role === "leader" && message.term <= term;

@@ -8,7 +8,8 @@ const CAPACITY = 1000;
 
 export class LossyNetwork {
   readonly #random: Random;
-  readonly #messages: Message[] = [];
+  #messages: Message[] = [];
+  readonly #withheld = new Map<NodeId, Message[]>();
   readonly #cut = new Set<string>();
 
   constructor(random: Random) {
@@ -34,6 +35,27 @@ export class LossyNetwork {
     if (dice >= 5) this.#messages.splice(at, 1);
     if (!faultless && dice >= 90) return undefined; // The message is lost.
     return this.#cut.has(`${message.from}-${message.to}`) ? undefined : message;
+  }
+
+  /** Delays the member's messages in transit until `release`. */
+  withhold(id: NodeId): void {
+    this.#withheld.set(
+      id,
+      this.#messages.filter(({ from }) => from === id),
+    );
+    this.#messages = this.#messages.filter(({ from }) => from !== id);
+  }
+
+  release(id: NodeId): void {
+    this.#messages.push(...(this.#withheld.get(id) ?? []));
+    this.#withheld.delete(id);
+  }
+
+  /** Cuts all connections between `side` and the other members. */
+  split(side: readonly NodeId[], all: readonly NodeId[]): void {
+    for (const other of all.filter((id) => !side.includes(id))) {
+      for (const id of side) this.#cut.add(`${id}-${other}`).add(`${other}-${id}`);
+    }
   }
 
   dropOldest(): void {

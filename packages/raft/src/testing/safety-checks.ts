@@ -1,23 +1,28 @@
 /**
  * Safety rules for a simulated group. Each term has at most one leader. All members have the same
- * entry at the same index. Later leaders have every applied entry. Reads see everything that was
- * applied before they began.
+ * entry at the same index. Later leaders have every applied entry. A majority keeps an entry when
+ * it is committed. Reads see everything that was committed before they began.
  */
 import { assert } from "@sagong/base";
+import { Configuration } from "../core/configuration.ts";
 import type { RawNode } from "../core/raw-node.ts";
 import type { Ready } from "../core/ready.ts";
 import type { Entry, NodeId } from "../core/types.ts";
+import type { SimulatedGroup } from "./simulated-member.ts";
 
 interface PendingRead {
   readonly member: NodeId;
-  /** Number of entries applied before the read began. The read must see all of them. */
+  /** Number of entries committed before the read began. The read must see all of them. */
   readonly atLeast: number;
+  /** The latest leader's term when the read began. No earlier leader may answer it. */
+  readonly term: number;
 }
 
 /** The number of checked events. */
 export interface CheckedEvents {
   elections: number;
   committed: number;
+  earlyCommits: number;
   confirmedReads: number;
   changes: number;
 }
@@ -28,13 +33,16 @@ export class SafetyChecks {
   readonly #report: CheckedEvents;
   readonly #leaders = new Map<number, NodeId>();
   readonly #reads = new Map<number, PendingRead>();
+  /** The highest commit index that any member has had. */
+  #committed = 0;
 
   constructor(report: CheckedEvents) {
     this.#report = report;
   }
 
   beginRead(context: number, member: NodeId): void {
-    this.#reads.set(context, { member, atLeast: this.history.length });
+    const term = Math.max(0, ...this.#leaders.keys());
+    this.#reads.set(context, { member, atLeast: this.#committed, term });
   }
 
   dropRead(context: number): void {
@@ -48,17 +56,39 @@ export class SafetyChecks {
     }
   }
 
-  checkReads(member: NodeId, { reads }: Pick<Ready, "reads">): void {
+  checkReads({ raft }: RawNode, { reads }: Pick<Ready, "reads">): void {
+    const member = raft.id;
     for (const { context, index } of reads) {
       const read = this.#reads.get(context);
       this.#reads.delete(context);
       if (!read || index === undefined || read.member !== member) continue;
       this.#report.confirmedReads++;
       assert(
-        index >= read.atLeast,
-        `member ${member} was told to read at ${index}, but ${read.atLeast} had been applied before`,
+        index >= read.atLeast && index <= this.#committed,
+        `member ${member} was told to read at ${index}, expected ${read.atLeast} to ${this.#committed}`,
       );
+      assert(raft.term >= read.term, `member ${member} reads by the word of a replaced leader`);
     }
+  }
+
+  /** Checks the member's commit index if no member has had it before. */
+  checkCommit({ raft }: RawNode, { members, past }: SimulatedGroup): void {
+    const { id, term, log } = raft;
+    const index = log.committed;
+    if (index <= this.#committed) return;
+    this.#committed = index;
+    if (this.#leaders.get(term) !== id) this.#report.earlyCommits++;
+    assert(
+      log.termAt(index) === term,
+      `member ${id} commits ${index}, which is of an earlier term`,
+    );
+    const keepers = members.filter((member) => member.keeps(index, term)).map((one) => one.id);
+    // A change takes effect when it is applied, so the leader may use the previous configuration.
+    const states = [log.confStateAt(index), ...past.all(this.history).slice(-2)];
+    assert(
+      states.some((state) => new Configuration(state).hasMajority((one) => keepers.includes(one))),
+      `member ${id} commits ${index}, which only ${keepers.join(", ")} will keep`,
+    );
   }
 
   /** Checks the next entry of a member that has applied `count` entries. */

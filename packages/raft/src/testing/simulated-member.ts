@@ -64,6 +64,14 @@ export class SimulatedMember {
     return isBehind(this.node?.raft.log ?? this.#end, this.rejoinPoint);
   }
 
+  /** Whether the disk has this entry, or the member will not vote before it has the entry again. */
+  keeps(index: number, term: number): boolean {
+    const { answers, rejoinPoint } = this;
+    if (answers || index <= this.#snapshot.index) return true;
+    if (rejoinPoint && !isBehind(rejoinPoint, { lastIndex: index, lastTerm: term })) return true;
+    return this.#log[index - this.#snapshot.index - 1]?.term === term;
+  }
+
   get #end(): LogPosition {
     const last = this.#log.at(-1) ?? this.#snapshot;
     return { term: 0, lastTerm: last.term, lastIndex: last.index };
@@ -95,7 +103,8 @@ export class SimulatedMember {
         applied: this.applied.length,
       },
     );
-    this.node.raft.runId = ++this.#starts;
+    this.node.raft.runId = ++this.#starts * 2 ** 20;
+    this.node.raft.earlyCommits.isWanted = true;
     if (this.rejoinPoint) this.node.raft.rejoin(this.rejoinPoint);
     this.node.raft.isIdle = idleFollowers !== RAFT_DEFAULTS.idleFollowers;
   }

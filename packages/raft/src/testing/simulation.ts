@@ -11,7 +11,7 @@
  *
  * Verified after every step: election safety (one leader per term), log matching, state machine
  * safety (the same entry at the same index everywhere), leader completeness (a later leader's log
- * has every applied entry), no acknowledged entry lost, reads that never go back. Not verified:
+ * has every applied entry), no acknowledged entry lost, commits on a majority, fresh reads. Not verified:
  * file formats, real time.
  */
 import { assert, randomBelow, seededRandom } from "@sagong/base";
@@ -40,6 +40,8 @@ export interface SimulationReport {
   readonly elections: number;
   readonly crashes: number;
   readonly committed: number;
+  /** Commits that a follower made before its leader. */
+  readonly earlyCommits: number;
   readonly confirmedReads: number;
   readonly compactions: number;
   readonly snapshots: number;
@@ -60,6 +62,8 @@ export function simulate(options: SimulationOptions): SimulationReport {
 class Simulation {
   readonly #group: SimulatedGroup;
   readonly #isChanging: boolean;
+  /** In every third run, member 1 knows no tokens, like version 0.3.0. */
+  readonly #hasOldMember: boolean;
   readonly #network: LossyNetwork;
   /**
    * Snapshots that members were asked to send. Each snapshot has its own stream, so the sender
@@ -73,6 +77,7 @@ class Simulation {
     elections: 0,
     crashes: 0,
     committed: 0,
+    earlyCommits: 0,
     confirmedReads: 0,
     compactions: 0,
     snapshots: 0,
@@ -97,6 +102,7 @@ class Simulation {
     };
     this.#network = new LossyNetwork(random);
     this.#isChanging = changes;
+    this.#hasOldMember = seed % 3 === 0;
     for (const id of founders.voters) this.#add(id, founders);
   }
 
@@ -119,6 +125,7 @@ class Simulation {
     }
     const dice = randomBelow(random, 1000);
     if (dice < 40) member.node?.raft.replication.sendDelayedEntries();
+    else if (dice < 250 && member.answers) this.#rejoin(member);
     else if (dice < 250) member.node?.tick();
     else if (dice < 700) this.#deliver();
     else if (dice < 850) this.#stepDisk(member);
@@ -165,6 +172,16 @@ class Simulation {
     if (!member.node && !member.hasLeft && mayStart(this.#group, member)) member.start();
   }
 
+  /** The last messages of the former process arrive afterwards, and a peer may restart before. */
+  #rejoin(member: SimulatedMember): void {
+    this.#start(member);
+    if (!member.node) return;
+    const peer = this.#pickMember();
+    if (this.#drawFault()) this.#crash(peer);
+    this.#start(peer);
+    this.#network.release(member.id);
+  }
+
   /** Removes the member's disk, which also ends its process. */
   #loseDisk(member: SimulatedMember): void {
     const { voters } = this.#group.past.lastConfState(this.#checks.history);
@@ -173,6 +190,7 @@ class Simulation {
     if (!mayLoseDisk(this.#group, { member, voters: left })) return;
     this.#crash(member);
     member.loseDisk();
+    if (randomBelow(this.#group.random, 2) === 0) this.#network.withhold(member.id);
     this.report.lostDisks++;
   }
 
@@ -231,18 +249,22 @@ class Simulation {
       member.writing = undefined;
       this.#sendMessages(writing.afterPersist);
       node.advance();
+      this.#checks.checkCommit(node, this.#group);
     } else if (node.hasReady) {
       const ready = node.ready();
       this.#sendMessages(ready.messages);
+      this.#checks.checkCommit(node, this.#group);
       this.#apply(member, ready.committed);
-      this.#checks.checkReads(member.id, ready);
+      this.#checks.checkReads(node, ready);
       member.writing = ready;
     }
   }
 
   #sendMessages(messages: readonly Message[]): void {
     for (const message of messages) {
+      const isOld = this.#hasOldMember && (message.from === 1n || message.to === 1n);
       if (message.kind === "snapshot") this.#snapshots.push(message);
+      else if (isOld && "token" in message) this.#network.send({ ...message, token: undefined });
       else this.#network.send(message);
     }
   }
@@ -257,8 +279,8 @@ class Simulation {
       const { node } = member;
       if (!node) continue;
       this.#sendMessages(node.takeMessages());
-      this.#checks.checkReads(member.id, { reads: node.takeReads() });
       this.#checks.checkLeader(member.id, node);
+      this.#checks.checkReads(node, { reads: node.takeReads() });
       if (this.#isChanging && isLeaving(this.#group, member, node)) {
         this.#crash(member);
         member.hasLeft = true;
@@ -269,7 +291,10 @@ class Simulation {
 
   #deliver(fate: { readonly faultless: boolean } = { faultless: false }): void {
     const message = this.#network.take(fate);
-    if (message) this.#members.find(({ id }) => id === message.to)?.node?.step(message);
+    const node = this.#members.find(({ id }) => id === message?.to)?.node;
+    if (!message || !node) return;
+    node.step(message);
+    this.#checks.checkCommit(node, this.#group);
   }
 
   #propose({ node }: SimulatedMember): void {
@@ -302,7 +327,10 @@ class Simulation {
   }
 
   #toggleCut(): void {
-    this.#network.toggleLink(this.#pickMember().id, this.#pickMember().id);
+    const [a, b] = [this.#pickMember().id, this.#pickMember().id];
+    const all = this.#members.map(({ id }) => id);
+    if (randomBelow(this.#group.random, 10) === 0) this.#network.split([a, b], all);
+    else this.#network.toggleLink(a, b);
   }
 
   #pickMember(): SimulatedMember {

@@ -18,6 +18,8 @@ const entry: fc.Arbitrary<Entry> = fc.record({
   data,
 });
 const runId = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER });
+const token = fc.option(runId, { nil: undefined });
+const announcement = fc.option(fc.record({ index: runId, token: runId }), { nil: undefined });
 const envelope = { from: id, to: id, term: counter };
 const message: fc.Arbitrary<Message> = fc.oneof(
   fc.record({
@@ -32,6 +34,23 @@ const message: fc.Arbitrary<Message> = fc.oneof(
     ...envelope,
     kind: fc.constant("propose" as const),
     data: fc.array(data, { minLength: 1, maxLength: 3 }),
+    token,
+  }),
+  fc.record({ ...envelope, kind: fc.constant("read-index" as const), context: counter, token }),
+  fc.record({
+    ...envelope,
+    kind: fc.constant("read-index-response" as const),
+    context: counter,
+    index: counter,
+    announcement,
+  }),
+  fc.record({
+    ...envelope,
+    kind: fc.constant("commit" as const),
+    index: counter,
+    logTerm: counter,
+    commit: counter,
+    announcement,
   }),
   fc.record({
     ...envelope,

@@ -5,7 +5,7 @@
  */
 import { unreachable } from "@sagong/base";
 import { EncodedMessage } from "@sagong/rpc";
-import type { Message } from "../core/message.ts";
+import type { Announcement, Message } from "../core/message.ts";
 import { type LogEntry, MessageBatch, PeerMessage, PeerMessageKind } from "../gen/raft.ts";
 import { checkTermOrIndex, entryFromMessage, entryToMessage } from "../storage/record-codec.ts";
 import { hasLargeEntry, isLarge, pushEntry, pushField } from "../storage/record-parts.ts";
@@ -35,6 +35,8 @@ function createWireMessage(kind: number, { from, to, term }: Message): Mutable<P
     idle: false,
     resigns: false,
     stalled: false,
+    token: 0,
+    announced: 0,
   };
 }
 
@@ -105,7 +107,7 @@ function messageToWire(message: Message): Mutable<PeerMessage> {
       wire.index = message.index;
       wire.logTerm = message.logTerm;
       wire.commit = message.commit;
-      return wire;
+      return addAnnouncement(wire, message.announcement);
     case "heartbeat":
       wire.commit = message.commit;
       wire.context = message.round;
@@ -132,14 +134,16 @@ function messageToWire(message: Message): Mutable<PeerMessage> {
       return wire;
     case "propose":
       wire.data = message.data;
+      wire.token = message.token ?? 0;
       return wire;
     case "read-index":
       wire.context = message.context;
+      wire.token = message.token ?? 0;
       return wire;
     case "read-index-response":
       wire.context = message.context;
       wire.index = message.index;
-      return wire;
+      return addAnnouncement(wire, message.announcement);
     case "timeout-now":
       return wire;
     case "snapshot":
@@ -147,6 +151,15 @@ function messageToWire(message: Message): Mutable<PeerMessage> {
     default:
       return unreachable(message, "message");
   }
+}
+
+function addAnnouncement(
+  wire: Mutable<PeerMessage>,
+  announcement: Announcement | undefined,
+): Mutable<PeerMessage> {
+  wire.announced = announcement?.index ?? 0;
+  wire.token = announcement?.token ?? 0;
+  return wire;
 }
 
 function kindOf({ kind }: Message): number {
@@ -192,6 +205,8 @@ export function messageFromWire(wire: PeerMessage): Message {
   const logTerm = checkTermOrIndex(wire.logTerm, "log term");
   const commit = checkTermOrIndex(wire.commit, "commit index");
   const context = checkTermOrIndex(wire.context, "context");
+  const token = checkTermOrIndex(wire.token, "token") || undefined;
+  const announcement = readAnnouncement(wire);
   switch (
     wire.kind as Kinds[keyof Kinds] // Any other value reaches the default case.
   ) {
@@ -215,7 +230,7 @@ export function messageFromWire(wire: PeerMessage): Message {
       return { kind: "append-response", from, to, term, index, rejected, hintIndex, hintTerm };
     }
     case PeerMessageKind.COMMIT:
-      return { kind: "commit", from, to, term, index, logTerm, commit };
+      return { kind: "commit", from, to, term, index, logTerm, commit, announcement };
     case PeerMessageKind.HEARTBEAT: {
       const heartbeat = { kind: "heartbeat", from, to, term, commit, round: context } as const;
       return wire.resigns ? { ...heartbeat, resigns: true } : heartbeat;
@@ -240,17 +255,22 @@ export function messageFromWire(wire: PeerMessage): Message {
       return { kind, from, to, term, granted: !wire.rejected, runId: checkRunId(context) };
     }
     case PeerMessageKind.PROPOSE:
-      return { kind: "propose", from, to, term, data: wire.data };
+      return { kind: "propose", from, to, term, data: wire.data, token };
     case PeerMessageKind.READ_INDEX:
-      return { kind: "read-index", from, to, term, context };
+      return { kind: "read-index", from, to, term, context, token };
     case PeerMessageKind.READ_INDEX_RESPONSE:
-      return { kind: "read-index-response", from, to, term, context, index };
+      return { kind: "read-index-response", from, to, term, context, index, announcement };
     case PeerMessageKind.TIMEOUT_NOW:
       return { kind: "timeout-now", from, to, term };
     case PeerMessageKind.UNKNOWN:
     default:
       throw new RangeError(`peer message of unknown kind ${wire.kind}`);
   }
+}
+
+function readAnnouncement({ announced, token }: PeerMessage): Announcement | undefined {
+  if (announced === 0) return undefined;
+  return { index: checkTermOrIndex(announced, "announced index"), token };
 }
 
 /** Without this id, a vote for a former process could count (J4 in rejoin-after-disk-loss.ts). */

@@ -64,9 +64,6 @@ const PARTING_MS = 5_000;
  */
 const PEERS_MAX = 32;
 
-/** The handshakes of TCP, TLS, HTTP/2 and the stream, and the way of the first message. */
-const RECONNECT_ROUND_TRIPS = 4.5;
-
 interface AddressedLink {
   readonly url: string;
   readonly link: PeerLink;
@@ -227,8 +224,8 @@ export class RpcTransport implements Transport {
     return this.#links.get(peer)?.link.connectedSinceMs;
   }
 
-  reconnectMs(peer: NodeId): number {
-    return RECONNECT_ROUND_TRIPS * (this.#links.get(peer)?.link.roundTripMs ?? 0);
+  roundTripMs(peer: NodeId): number {
+    return this.#links.get(peer)?.link.roundTripMs ?? 0;
   }
 
   async sendSnapshot(snapshot: OutgoingSnapshot, signal: AbortSignal): Promise<void> {

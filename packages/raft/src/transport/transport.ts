@@ -19,8 +19,8 @@ export interface Transport {
   bindsProposals?(peer: NodeId): boolean;
   /** Monotonic time since which the peer has been reachable, or undefined if it is unreachable. */
   reachableSinceMs(peer: NodeId): number | undefined;
-  /** The time that a living peer needs to replace a broken connection. Default: 0. */
-  reconnectMs?(peer: NodeId): number;
+  /** The shortest recent round trip to the peer, or 0 if none was measured. Default: 0. */
+  roundTripMs?(peer: NodeId): number;
   /** Resolves when the peer has installed the snapshot; rejects if it has not, for any reason. */
   sendSnapshot(snapshot: OutgoingSnapshot, signal: AbortSignal): Promise<void>;
   close(): Promise<void>;

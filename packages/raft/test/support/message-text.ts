@@ -36,6 +36,8 @@ function bodyOf(
     return Number(value);
   };
   const has = (word: string): boolean => rest.split(" ").includes(word);
+  const token = figure("token") || undefined;
+  const announcement = token ? { index: figure("announced"), token } : undefined;
   switch (kind) {
     case "append": {
       const [prevIndex, prevTerm] = place("prev");
@@ -51,7 +53,7 @@ function bodyOf(
     }
     case "commit": {
       const [index, logTerm] = place("at");
-      return { kind, index, logTerm, commit: figure("commit") };
+      return { kind, index, logTerm, commit: figure("commit"), announcement };
     }
     case "heartbeat":
       return { kind, commit: figure("commit"), round: figure("round"), resigns: has("resigns") };
@@ -74,11 +76,12 @@ function bodyOf(
       return {
         kind,
         data: Array.from({ length: Number.parseInt(rest, 10) }, () => Uint8Array.of(0)),
+        token,
       };
     case "read-index":
-      return { kind, context: figure("context") };
+      return { kind, context: figure("context"), token };
     case "read-index-response":
-      return { kind, context: figure("context"), index: figure("index") };
+      return { kind, context: figure("context"), index: figure("index"), announcement };
     case "timeout-now":
       return { kind };
     default:

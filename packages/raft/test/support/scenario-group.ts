@@ -15,6 +15,7 @@
  *   lead 1                     starts an election, and wins it with the silent voters
  *   propose 1 x y              proposes one entry per word
  *   change 1 add-voter 4       makes a leader propose add-voter, add-learner, promote or remove
+ *   far 2                      makes a follower ask for early commits with its proposals
  *   read 1 7                   asks for a read index under this number
  *   write 1                    writes the pending data, and sends the messages that waited for it
  *   begin-write 1, end-write 1 like `write`, but other steps can come in between
@@ -118,6 +119,7 @@ export class ScenarioGroup {
         const [kind, id] = words as [MemberChange["kind"], string]; // proposeChange refuses others.
         member.node.proposeChange({ kind, id: BigInt(id) }, new Uint8Array(0));
       },
+      far: () => void (raft.earlyCommits.isWanted = true),
       read: () => member.node.readIndex(Number(words[0])),
       write: () => this.#write(nodeId, member),
       "begin-write": () => this.#beginWrite(nodeId, member),

@@ -189,7 +189,7 @@ export class ScenarioMember {
       entries: [...this.#log],
       applied: this.#snapshot.index,
     });
-    node.raft.runId = ++this.#starts;
+    node.raft.runId = ++this.#starts * 100;
     return node;
   }
 }

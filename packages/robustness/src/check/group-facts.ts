@@ -47,6 +47,8 @@ export class RaftGroupState {
   readonly #options: RaftGroupStateOptions;
   /** Each member's view since its latest start. */
   readonly views: Map<NodeId, RaftView> = new Map();
+  /** Number of entries that a follower committed before its leader. */
+  earlyCommits = 0;
   /** The leader of each term. */
   readonly #leaders = new Map<Term, NodeId>();
   /** The view with which each member was last seen as leader. */
@@ -209,6 +211,7 @@ export class RaftGroupState {
     }
     const committed = { entry, term };
     this.#committed[entry.index] = committed;
+    if (this.views.get(id)?.role === "follower") this.earlyCommits++;
     for (const view of this.#leading.values()) {
       if (view.role !== "leader") continue;
       const violation = this.#checkLeaderCompleteness(view, committed);

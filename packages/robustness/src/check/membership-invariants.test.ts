@@ -22,6 +22,7 @@ function leader(term: number, voters: readonly NodeId[], log: readonly Entry[] =
     id: 1n,
     role: "leader",
     isRejoining: false,
+    earlyCommits: { announced: 0 },
     term,
     vote: 1n,
     configuration: { voters },

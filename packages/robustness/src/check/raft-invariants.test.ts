@@ -7,6 +7,7 @@ import { RaftInvariants } from "./raft-invariants.ts";
 /** A fake raft state for one member, which tests can change freely. */
 class FakeMember implements RaftView {
   readonly isRejoining = false;
+  readonly earlyCommits = { announced: 0 };
   readonly id: NodeId;
   role: RaftView["role"] = "follower";
   term = 0;

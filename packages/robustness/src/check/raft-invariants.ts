@@ -69,6 +69,10 @@ export class RaftInvariants {
     });
   }
 
+  get earlyCommits(): number {
+    return this.#group.earlyCommits;
+  }
+
   /** Checks all running members. Must be called after each event. Each violation is returned once. */
   observe(views: Iterable<RaftView>): Violation | undefined {
     for (const view of views) {

@@ -1,6 +1,6 @@
 /** Mistakes in leases: when they end, which keys are attached to them, and who may end them. */
 import type { Mutant } from "./mutant.ts";
-import { CONTENDED, repeatInRounds } from "./mutant-hints.ts";
+import { LEASED, repeatInRounds } from "./mutant-hints.ts";
 
 const KV = "packages/kv/src";
 
@@ -8,7 +8,6 @@ const KV = "packages/kv/src";
 const LEADERS_PAUSED = repeatInRounds({ count: 4, everyMs: 5_000 }, [
   { fault: "old-leader-revoke", atMs: 0, durationMs: 4_000 },
 ]);
-const LEASED = { ...CONTENDED, name: "leased, and little else", kvClients: 1, leaseClients: 20 };
 
 export const LEASE_MUTANTS: readonly Mutant[] = [
   {
@@ -66,8 +65,10 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     name: "renewal-before-apply",
     class: "own: lease",
     mistake: "a leader renews a lease whose revocation is committed but not applied yet",
-    file: `${KV}/lease-expiry/leader-confirmation.ts`,
-    edits: [{ find: "return appliedIndex >= commitIndex;", replace: "return true;" }],
+    file: `${KV}/lease-expiry/lease-expiry.ts`,
+    edits: [
+      { find: "checkCurrent(nowMs) && !isRevocationPending(id)", replace: "checkCurrent(nowMs)" },
+    ],
     expects: ["lease-stays-gone"],
     hints: { seed: 2, members: 3, faults: ["slow-disk", "sync-stall"], profile: LEASED },
   },

@@ -82,3 +82,11 @@ export const RARELY_CHANGED: TrafficProfile = {
 
 /** Many watches of a few keys. */
 export const WATCHED: TrafficProfile = { ...CONTENDED, name: "watched", watchClients: 8 };
+
+/** Many leases that are renewed and revoked. */
+export const LEASED: TrafficProfile = {
+  ...CONTENDED,
+  name: "leased, and little else",
+  kvClients: 1,
+  leaseClients: 20,
+};

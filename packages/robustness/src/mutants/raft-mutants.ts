@@ -298,7 +298,7 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
     edits: [
       {
         find: "return this.reads.add({ from: undefined, context });",
-        replace: "return this.reads.answer({ context, index: this.log.committed });",
+        replace: "return this.reads.onResponse({ context, index: this.log.committed });",
       },
     ],
     expects: ["linearizable"],

@@ -8,6 +8,7 @@ const result = (seed: number, more: Partial<RunResult> = {}): RunResult => ({
   operations: 7_000,
   faultsByKind: { "process/kill leader": 2, "network/cut": 10 },
   faultsMet: 11,
+  earlyCommits: 17,
   cpuMs: 500,
   ...more,
 });
@@ -25,6 +26,7 @@ describe("summarize()", () => {
       operationsPerCpuSecond: 14_000,
       faults: 14,
       faultsMet: 22,
+      earlyCommits: 34,
       faultsByKind: { "disk/full": 1, "network/cut": 11, "process/kill leader": 2 },
       violations: [],
       mutants: [],
@@ -69,6 +71,7 @@ describe("renderSummary()", () => {
       operations a second of a core  14,000
       faults                             24
       faults that met operations         22
+      early commits of followers         34
       violations                          1
       mutants caught                 1 of 2
 

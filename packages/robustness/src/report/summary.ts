@@ -17,6 +17,7 @@ export interface RunResult {
   readonly faultsByKind: Readonly<Record<string, number>>;
   /** Number of faults during which clients had operations in progress. */
   readonly faultsMet: number;
+  readonly earlyCommits: number;
   /** CPU time, measured by the run's own process. */
   readonly cpuMs: number;
 }
@@ -43,6 +44,7 @@ export interface Summary {
   readonly faults: number;
   /** Number of faults during which clients had operations in progress. */
   readonly faultsMet: number;
+  readonly earlyCommits: number;
   readonly faultsByKind: Readonly<Record<string, number>>;
   readonly violations: readonly FoundViolation[];
   readonly mutants: readonly FoundMutant[];
@@ -73,11 +75,13 @@ export function summarize(results: Iterable<RunResult>, options: SummaryOptions)
   const faultsByKind = new Map<string, number>();
   const violations: FoundViolation[] = [];
   let [seeds, simulatedMs, operations, faults, faultsMet, cpuMs] = [0, 0, 0, 0, 0, 0];
+  let earlyCommits = 0;
   for (const result of results) {
     seeds++;
     simulatedMs += result.simulatedMs;
     operations += result.operations;
     faultsMet += result.faultsMet;
+    earlyCommits += result.earlyCommits;
     cpuMs += result.cpuMs;
     for (const [kind, count] of Object.entries(result.faultsByKind)) {
       faults += count;
@@ -97,6 +101,7 @@ export function summarize(results: Iterable<RunResult>, options: SummaryOptions)
     operationsPerCpuSecond: cpuMs > 0 ? (operations * 1000) / cpuMs : 0,
     faults,
     faultsMet,
+    earlyCommits,
     faultsByKind: Object.fromEntries([...faultsByKind].toSorted(([a], [b]) => (a < b ? -1 : 1))),
     violations,
     mutants,
@@ -118,6 +123,7 @@ export function renderSummary(summary: Summary): string {
     ["operations a second of a core", formatThousands(Math.round(summary.operationsPerCpuSecond))],
     ["faults", formatThousands(summary.faults)],
     ["faults that met operations", formatThousands(summary.faultsMet)],
+    ["early commits of followers", formatThousands(summary.earlyCommits)],
     ["violations", formatThousands(violations.length)],
     ...(mutants.length === 0 ? [] : [["mutants caught", `${caught} of ${mutants.length}`]]),
   ];

@@ -84,6 +84,7 @@ const NO_RESULT: MeasuredResult = {
   operations: 0,
   faultsByKind: {},
   faultsMet: 0,
+  earlyCommits: 0,
   cpuMs: 0,
   schedule: [],
   members: [],

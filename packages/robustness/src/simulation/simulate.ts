@@ -202,6 +202,7 @@ class SimulationRun {
       digest: world.digestValue(),
       simulatedMs: world.nowMs,
       operations: history?.operations.length ?? 0,
+      earlyCommits: this.#invariants.earlyCommits,
       faultsByKind: this.#injector?.struck ?? {},
       faultsMet: countNoticedFaults(this.#schedule, history?.operations ?? []),
       schedule: this.#schedule,

@@ -43,6 +43,8 @@ export interface SimulationResult {
   readonly digest: string;
   readonly simulatedMs: number;
   readonly operations: number;
+  /** Number of entries that a follower committed before its leader. */
+  readonly earlyCommits: number;
   readonly faultsByKind: Readonly<Record<string, number>>;
   /** Number of faults during which clients had operations in progress. */
   readonly faultsMet: number;

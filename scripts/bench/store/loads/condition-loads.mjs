@@ -10,6 +10,7 @@ import { promisify } from "node:util";
 import { prefixEnd } from "@sagong/base";
 import { RangeRequest } from "@sagong/kv/client";
 import { startAndRead } from "../../shared/first-answer.mjs";
+import { LoadGeneratorProcess } from "../generator.mjs";
 import { keyOf } from "../load/requests.mjs";
 import { check, headerOf, leaderOf, withStore } from "../measure.mjs";
 import { ensureKeys, putAll } from "./call-loads.mjs";
@@ -53,9 +54,28 @@ const CALLS = [
   },
 ];
 
+/** @type {readonly Work[]} */
+const FOLLOWER_CALLS = [
+  loneFollowerCalls("put", "put"),
+  loneFollowerCalls("range", "range linearizable"),
+];
+
+/** @type {readonly Work[]} */
+const MIXED_CALLS = [
+  {
+    name: "mixed",
+    title: "puts at a follower beside gets at the leader",
+    figures: [RATE, { ...RATE, key: "getsPerSecond", title: "gets" }, FAULTS],
+    run: putBesideGets,
+  },
+];
+
 /** @type {readonly Load[]} */
 export const CONDITION_LOADS = [
   ...[2, 60, 150].flatMap((ms) => under(`link ${ms} ms`, { roundTripMs: ms }, CALLS)),
+  ...under("link 60 ms", { roundTripMs: 60 }, FOLLOWER_CALLS).map(withThreeMembers),
+  ...under("link 60 ms", { roundTripMs: 60 }, MIXED_CALLS),
+  ...[10, 100].flatMap((ms) => under(`sync ${ms} ms`, { syncMs: ms }, MIXED_CALLS)),
   ...under("link 20 Mbit", { roundTripMs: 2, megabits: 20 }, CALLS),
   ...[1, 10, 100].flatMap((ms) => under(`sync ${ms} ms`, { syncMs: ms }, CALLS)),
   ...under("link 200 ms", { roundTripMs: 200 }, [
@@ -116,6 +136,50 @@ function smallCalls(name, kind, inFlight) {
   };
 }
 
+/** Among five voters, a follower needs two round trips. @param {Load} load @returns {Load} */
+function withThreeMembers(load) {
+  return { ...load, members: [3] };
+}
+
+/**
+ * The client runs on the follower's machine, so that only the members' round trips count.
+ * @param {string} name @param {import("../load/run-calls.mjs").CallKind} kind @returns {Work}
+ */
+function loneFollowerCalls(name, kind) {
+  return {
+    name: `follower ${name}`,
+    title: `${name} at a follower, 1 in flight`,
+    figures: [{ ...RATE, goal: 1.8 }, FAULTS],
+    run: async (cluster, context) => {
+      await ensureKeys(cluster, context, KEYS);
+      const { endpoint, launcher } = await followerOf(cluster);
+      const near = new LoadGeneratorProcess(launcher);
+      const work = () =>
+        call({ ...context, generator: () => near }, endpoint, { mix: { [kind]: 1 } });
+      return countFaults(cluster, work).finally(() => near.stop());
+    },
+  };
+}
+
+/** A get may have to wait for a put that the follower commits first. @type {Load["run"]} */
+async function putBesideGets(cluster, context) {
+  await ensureKeys(cluster, context, KEYS);
+  const follower = await followerOf(cluster);
+  return countFaults(cluster, async (endpoint) => {
+    const [puts, gets] = await Promise.all([
+      call(context, follower.endpoint, { inFlight: 8, mix: { put: 1 } }),
+      call(context, endpoint, { mix: { "range linearizable": 1 } }),
+    ]);
+    return { ...puts, getsPerSecond: gets.perSecond, failures: puts.failures + gets.failures };
+  });
+}
+
+/** @param {Cluster} cluster */
+async function followerOf(cluster) {
+  const leader = await leaderOf(cluster);
+  return cluster.members.find((one) => one !== leader) ?? leader;
+}
+
 /** Another client gets small keys meanwhile. @type {Load["run"]} */
 async function putLargeValues(cluster, context) {
   await ensureKeys(cluster, context, KEYS);
@@ -172,8 +236,7 @@ function catchUp(name, { count, valueBytes }) {
     once: true,
     figures: [{ key: "ms", title: "", unit: "ms", better: "less", goal: 0.83 }],
     run: async (cluster, context) => {
-      const leader = await leaderOf(cluster);
-      const member = cluster.members.find((one) => one !== leader) ?? leader;
+      const member = await followerOf(cluster);
       const keys = { prefix: `bench/${name}/`, count, bytes: 32 };
       await cluster.stopMember(member);
       await putAll(cluster, { ...context, valueBytes }, keys);
