@@ -8,9 +8,10 @@ const CAPACITY = 1000;
 
 export class LossyNetwork {
   readonly #random: Random;
-  #messages: Message[] = [];
+  readonly #messages: Message[] = [];
   readonly #withheld = new Map<NodeId, Message[]>();
   readonly #cut = new Set<string>();
+  #side: readonly NodeId[] = [];
 
   constructor(random: Random) {
     this.#random = random;
@@ -22,7 +23,8 @@ export class LossyNetwork {
   }
 
   send(message: Message): void {
-    this.#messages.push(message);
+    const isBulk = message.kind === "append" || message.kind === "commit";
+    ((isBulk && this.#withheld.get(message.from)) || this.#messages).push(message);
   }
 
   /** Returns a message that arrives now. Undefined if there is none, or if it is lost. */
@@ -37,13 +39,9 @@ export class LossyNetwork {
     return this.#cut.has(`${message.from}-${message.to}`) ? undefined : message;
   }
 
-  /** Delays the member's messages in transit until `release`. */
+  /** Delays the member's next appends and commit notices until `release`, like a stuck connection. */
   withhold(id: NodeId): void {
-    this.#withheld.set(
-      id,
-      this.#messages.filter(({ from }) => from === id),
-    );
-    this.#messages = this.#messages.filter(({ from }) => from !== id);
+    this.#withheld.getOrInsert(id, []);
   }
 
   release(id: NodeId): void {
@@ -51,8 +49,13 @@ export class LossyNetwork {
     this.#withheld.delete(id);
   }
 
+  isSplitOff(id: NodeId): boolean {
+    return this.#side.includes(id);
+  }
+
   /** Cuts all connections between `side` and the other members. */
   split(side: readonly NodeId[], all: readonly NodeId[]): void {
+    this.#side = side;
     for (const other of all.filter((id) => !side.includes(id))) {
       for (const id of side) this.#cut.add(`${id}-${other}`).add(`${other}-${id}`);
     }
@@ -71,5 +74,6 @@ export class LossyNetwork {
 
   heal(): void {
     this.#cut.clear();
+    this.#side = [];
   }
 }

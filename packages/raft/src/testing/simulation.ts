@@ -70,6 +70,8 @@ class Simulation {
    * learns when the transfer ends.
    */
   readonly #snapshots: Message[] = [];
+  /** The member that will soon lose its disk. */
+  #doomed: SimulatedMember | undefined;
   #isHealed = false;
   #nextRead = 0;
   #nextValue = 0;
@@ -124,16 +126,17 @@ class Simulation {
       if (added !== undefined) this.#add(added, NOBODY);
     }
     const dice = randomBelow(random, 1000);
-    if (dice < 40) member.node?.raft.replication.sendDelayedEntries();
+    if (dice < 10 && this.#doomed) this.#loseDisk(this.#doomed);
+    else if (dice < 40) member.node?.raft.replication.sendDelayedEntries();
     else if (dice < 250 && member.answers) this.#rejoin(member);
-    else if (dice < 250) member.node?.tick();
+    else if (dice < 250) this.#tick(member);
     else if (dice < 700) this.#deliver();
     else if (dice < 850) this.#stepDisk(member);
     else if (dice < 930) this.#propose(member);
     else if (dice < 975) this.#read(member);
     else if (dice < 985) this.#toggleCut();
     else if (dice < 987) this.#crash(member);
-    else if (dice < 988) this.#loseDisk(member);
+    else if (dice < 988) this.#doom(member);
     else if (dice < 991) this.#start(member);
     else if (dice < 997) this.report.compactions += member.compact() ? 1 : 0;
     else if (dice < 999) member.node?.raft.transferLeadership(this.#pickMember().id);
@@ -146,6 +149,7 @@ class Simulation {
   /** Ends all faults. The group must then elect a leader and commit a new entry in bounded time. */
   heal(): void {
     this.#network.heal();
+    for (const { id } of this.#members) this.#network.release(id);
     this.#isHealed = true;
     const before = this.#checks.history.length;
     for (let round = 0; round < 2_000; round++) {
@@ -172,6 +176,17 @@ class Simulation {
     if (!member.node && !member.hasLeft && mayStart(this.#group, member)) member.start();
   }
 
+  /** The clocks of a side that is split off stand still, so that its leader stays in office. */
+  #tick({ id, node }: SimulatedMember): void {
+    if (!this.#network.isSplitOff(id)) node?.tick();
+  }
+
+  #doom(member: SimulatedMember): void {
+    if (this.#doomed) return;
+    this.#doomed = member;
+    if (randomBelow(this.#group.random, 2) === 0) this.#network.withhold(member.id);
+  }
+
   /** The last messages of the former process arrive afterwards, and a peer may restart before. */
   #rejoin(member: SimulatedMember): void {
     this.#start(member);
@@ -187,10 +202,10 @@ class Simulation {
     const { voters } = this.#group.past.lastConfState(this.#checks.history);
     // A change in progress may leave one voter fewer.
     const left = voters.length - (this.#isChanging ? 1 : 0);
-    if (!mayLoseDisk(this.#group, { member, voters: left })) return;
+    this.#doomed = undefined;
+    if (!mayLoseDisk(this.#group, { member, voters: left })) return this.#network.release(member.id);
     this.#crash(member);
     member.loseDisk();
-    if (randomBelow(this.#group.random, 2) === 0) this.#network.withhold(member.id);
     this.report.lostDisks++;
   }
 

@@ -17,7 +17,8 @@ export async function simulateGroup({
   readonly members?: number;
 }): Promise<{ readonly violations: readonly Violation[]; readonly digest: string }> {
   try {
-    const report = simulate({ seed, members, steps: STEPS, changes: true });
+    // A group of three loses disks only if its members do not change.
+    const report = simulate({ seed, members, steps: STEPS, changes: seed % 4 !== 0 });
     return { violations: [], digest: JSON.stringify(report) };
   } catch (error) {
     const text = errorText(error);
