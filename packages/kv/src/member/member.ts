@@ -243,6 +243,7 @@ async function startRaft(
       snapshotCount: config.snapshotCount,
       catchUpEntries: config.snapshotCatchUpEntries,
       ...(around.idleFollowers ? { idleFollowers: around.idleFollowers } : {}),
+      earlyCommitWrites: around.earlyCommitWrites,
       rejoinPoint: state.rejoinPoint,
       awaitsAdmission: around.awaitsAdmission,
     },

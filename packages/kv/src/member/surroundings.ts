@@ -60,6 +60,8 @@ export interface MemberDependencies {
    * Default: chosen by raft.
    */
   readonly idleFollowers?: IdleFollowerLimits;
+  /** With 0, a follower asks for early commits on any link. Default: chosen by raft. */
+  readonly earlyCommitWrites?: number | undefined;
   /**
    * Whether this member has no active clients. Default: derived from the member's client activity.
    */

@@ -28,6 +28,8 @@ export interface RaftNodeOptions {
   readonly catchUpBytes?: number;
   /** Default: `RAFT_DEFAULTS.idleFollowers`. */
   readonly idleFollowers?: IdleFollowerLimits;
+  /** Default: `EARLY_COMMIT_WRITES`. */
+  readonly earlyCommitWrites?: number | undefined;
   /** Set if this member once rejoined without its disk (core/rejoin-after-disk-loss.ts). */
   readonly rejoinPoint?: LogPosition | undefined;
   /** If true, the member neither receives nor sends messages before `admit` is called. */
@@ -41,6 +43,12 @@ export interface RaftNodeOptions {
 export const CATCH_UP_BYTES = 16_777_216;
 /** The log is kept in memory, and grows by this much between two compactions. */
 export const SNAPSHOT_BYTES = 4_194_304;
+
+/**
+ * A follower asks for early commits if a round trip takes longer than this many writes of its log.
+ * They save it a round trip, but reads at other members may wait for one of its writes.
+ */
+export const EARLY_COMMIT_WRITES = 2;
 
 /** Receives events for metrics. Its methods must not throw. */
 export interface RaftObserver {

@@ -34,6 +34,7 @@ import { LogDisk } from "./log-disk.ts";
 import type { MemberHost } from "./member-host.ts";
 import { PendingApplies } from "./pending-applies.ts";
 import {
+  EARLY_COMMIT_WRITES,
   raftConfig,
   type RaftNodeDependencies,
   type RaftNodeOptions,
@@ -53,11 +54,6 @@ import { WaitingProposals } from "./waiting-proposals.ts";
 const LITTLE_BYTES = 4_096;
 /** The handshakes of TCP, TLS, HTTP/2 and the stream, and the way of the first message. */
 const RECONNECT_ROUND_TRIPS = 4.5;
-/**
- * A follower asks for early commits if a round trip takes as long as this many writes of its log.
- * They save it a round trip, but reads at other members may wait for one of its writes.
- */
-const EARLY_COMMIT_WRITES = 2;
 
 export async function startRaftNode(
   options: RaftNodeOptions,
@@ -399,9 +395,10 @@ class Node implements RaftNode, MemberHost {
     // The successor of a removed leader has a later term. It gets an empty message, and campaigns.
     if (raft.leader === undefined) this.#proposals.clear();
     if (refusal !== undefined) return;
+    const { earlyCommitWrites = EARLY_COMMIT_WRITES } = this.options;
     raft.earlyCommits.isWanted =
       raft.leader !== undefined &&
-      this.#roundTripMs(raft.leader) > EARLY_COMMIT_WRITES * this.#lastWriteMs;
+      this.#roundTripMs(raft.leader) > earlyCommitWrites * this.#lastWriteMs;
     this.raw.propose(this.#proposals.take());
   }
 

@@ -160,6 +160,8 @@ export class Machine implements SimulatedMember {
       idleFollowers: this.#options.hasDefaultDelays
         ? undefined
         : randomIdleFollowerLimits(world.chance(`sparing of ${name}`)),
+      // The local network of most runs is too fast for early commits.
+      earlyCommitWrites: randomBelow(world.chance(`commits of ${name}`), 2) === 0 ? 0 : undefined,
       aroundLog: this.#options.aroundLog,
       onLogLine: () => this.#pauseIfLogBlocked(process),
     });

@@ -22,7 +22,7 @@ import {
   type StoreLimits,
 } from "@sagong/kv/parts";
 import { type LogStorage, RpcTransport, type IdleFollowerLimits } from "@sagong/raft";
-import type { Channel } from "@sagong/rpc";
+import { type Channel, createHealthService } from "@sagong/rpc";
 import type { SimulatedDisk } from "../disk/simulated-disk.ts";
 import type { Network } from "../network/network.ts";
 import type { Host } from "../network/network-node.ts";
@@ -47,6 +47,7 @@ export interface MemberProcessOptions {
   readonly storeLimits: StoreLimits;
   /** If set, appends are delayed with these limits, and the member reports that no client uses it. */
   readonly idleFollowers: IdleFollowerLimits | undefined;
+  readonly earlyCommitWrites: number | undefined;
   readonly aroundLog: ((log: LogStorage) => LogStorage) | undefined;
   /** Called when the process has written a line to its log. */
   readonly onLogLine: () => void;
@@ -150,6 +151,7 @@ export class MemberProcess {
       heldBytesMax,
       storeLimits,
       jobThread: this.#jobThread,
+      earlyCommitWrites: this.#options.earlyCommitWrites,
       ...(idleFollowers ? { idleFollowers, isIdle: () => true } : {}),
       ...(aroundLog ? { aroundLog } : {}),
     });
@@ -157,7 +159,9 @@ export class MemberProcess {
     this.#chargeVisitedKeys(composed);
     this.reads.longestBlockedMs = 0; // Nobody waits for a member that is starting.
     if (this.#fatal) throw this.#fatal.error;
-    this.#host.listen("peer", [transport.service, ...composed.parts.peerServices]);
+    // Peers measure their round trips with this service.
+    const health = createHealthService(() => this.#fatal === undefined, { clock });
+    this.#host.listen("peer", [transport.service, health, ...composed.parts.peerServices]);
     this.#host.listen("client", composed.parts.services);
     composed.bootstrap?.start();
   }

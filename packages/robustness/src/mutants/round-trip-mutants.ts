@@ -13,7 +13,7 @@ export const ROUND_TRIP_MUTANTS: readonly Mutant[] = [
     file: `${CORE}/leader-reads.ts`,
     edits: [{ find: " && configuration.isMajorityOfTwo(id, from)", replace: "" }],
     ...IN_GROUP,
-    hints: { members: 5 },
+    hints: { members: 3, seed: 31 },
   },
   {
     name: "request-answered-before-own-commit",
@@ -86,7 +86,7 @@ export const ROUND_TRIP_MUTANTS: readonly Mutant[] = [
     file: `${CORE}/early-commits.ts`,
     edits: [{ find: "this.#rejoinAnswers++;", replace: "" }],
     ...IN_GROUP,
-    hints: { members: 3 },
+    hints: { members: 3, seed: 412 },
   },
   {
     name: "token-outlives-a-restart",
@@ -95,7 +95,7 @@ export const ROUND_TRIP_MUTANTS: readonly Mutant[] = [
     file: `${CORE}/early-commits.ts`,
     edits: [{ find: "runId + this.#rejoinAnswers", replace: "1 + this.#rejoinAnswers" }],
     ...IN_GROUP,
-    hints: { members: 3 },
+    hints: { members: 3, seed: 2_324 },
   },
   {
     name: "read-misses-an-early-commit",
