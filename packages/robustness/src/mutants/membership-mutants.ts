@@ -127,6 +127,6 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     ],
     expects: ["raft-group"],
     simulation: "raft",
-    hints: { members: 1, seed: 2_770 },
+    hints: { members: 1, seed: 5_158 },
   },
 ];

@@ -63,7 +63,7 @@ export const ROUND_TRIP_MUTANTS: readonly Mutant[] = [
     file: `${CORE}/early-commits.ts`,
     edits: [{ find: "if (log.termAt(onBothDisks) === term)", replace: "" }],
     ...IN_GROUP,
-    hints: { members: 3 },
+    hints: { members: 3, seed: 155 },
   },
   {
     name: "announcement-outlives-its-term",
