@@ -1,9 +1,13 @@
 /** Mistakes in the reads and commits that take one round trip from a follower. */
 import type { Mutant } from "./mutant.ts";
-import { LEASED } from "./mutant-hints.ts";
+import { LEASED, spanAllRounds } from "./mutant-hints.ts";
 
 const CORE = "packages/raft/src/core";
 const IN_GROUP = { expects: ["raft-group"], simulation: "raft" } as const;
+/** A client is faster than the follower's acknowledgement, and the leader's confirmation stays valid. */
+const SLOW_LINKS = spanAllRounds({ count: 3, everyMs: 7_000 }, "delay", {
+  link: { delayMs: [15, 25] },
+});
 
 export const ROUND_TRIP_MUTANTS: readonly Mutant[] = [
   {
@@ -128,6 +132,6 @@ export const ROUND_TRIP_MUTANTS: readonly Mutant[] = [
     file: "packages/kv/src/lease-expiry/pending-revocations.ts",
     edits: [{ find: "Math.max(commitIndex, earlyCommits.announced)", replace: "commitIndex" }],
     expects: ["lease-stays-gone"],
-    hints: { members: 3, conditions: "calm", profile: LEASED },
+    hints: { members: 3, schedule: [SLOW_LINKS], profile: LEASED },
   },
 ];
