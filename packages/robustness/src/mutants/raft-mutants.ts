@@ -302,19 +302,14 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
       },
     ],
     expects: ["linearizable"],
-    hints: { seed: 33, members: 3, faults: ["isolate-leader", "one-way-cut", "pause-long"] },
+    hints: { seed: 37, members: 3, faults: ["isolate-leader", "one-way-cut", "pause-long"] },
   },
   {
     name: "read-index-before-own-commit",
     class: "own: stale read",
     mistake: "a leader answers reads before an entry of its own term is committed (Raft §8)",
     file: `${RAFT}/core/leader-reads.ts`,
-    edits: [
-      {
-        find: "if (!this.#queue.hasWaiting || !this.#isSettled)",
-        replace: "if (!this.#queue.hasWaiting)",
-      },
-    ],
+    edits: [{ find: "return log.termAt(log.committed) === term;", replace: "return true;" }],
     expects: ["linearizable"],
     hints: { members: 3, schedule: LATE_FIRST_ENTRIES, profile: CONTENDED },
   },
