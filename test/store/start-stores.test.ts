@@ -37,8 +37,7 @@ describe.for(["sagong", "etcd"])("startStores() with %s", (name) => {
       expect(await old.get("key", { stale: true })).toBe("before");
 
       await stores.heal();
-      // The write that timed out may happen now: its member repeats it at the new leader.
-      expect(await old.get("key")).toBe("after");
+      expect([await old.get("key"), await old.get("escaped")]).toEqual(["after", undefined]);
       for (const fault of ["kill", "pause"] as const) {
         const leader: StoreMember = await stores.leader();
         await leader[fault]();

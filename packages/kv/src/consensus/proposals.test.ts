@@ -12,6 +12,7 @@ function setup({ leaderId }: { leaderId: bigint | undefined } = { leaderId: 1n }
   const clock = new VirtualClock();
   /** The request ids of each proposed batch. */
   const proposed: number[][] = [];
+  const kinds: unknown[][] = [];
   const turn: (() => void)[] = [];
   const listeners = new Set<(status: RaftStatus) => void>();
   const state = {
@@ -37,6 +38,7 @@ function setup({ leaderId }: { leaderId: bigint | undefined } = { leaderId: 1n }
       if (state.leaderId === undefined) throw new NoLeader();
       const { memberId, firstSequence, requests } = RequestBatch.decode(data);
       expect(memberId).toBe(1n);
+      kinds.push(requests.map(({ request }) => request?.kind));
       proposed.push(requests.map((_, i) => firstSequence + i));
       return state.boundTerm;
     },
@@ -68,7 +70,7 @@ function setup({ leaderId }: { leaderId: bigint | undefined } = { leaderId: 1n }
     state.leaderId = to;
     for (const listener of listeners) listener(status());
   };
-  return { clock, proposed, proposals, state, leaderChanges, endTurn };
+  return { clock, proposed, kinds, proposals, state, leaderChanges, endTurn };
 }
 
 const REQUEST: EncodedRequest = putOf(1);
@@ -179,6 +181,23 @@ describe("Proposals", () => {
     expect(proposed).toHaveLength(4);
     proposals.onApplied(2);
     expect(proposed.slice(4)).toEqual([[100]]);
+  });
+
+  it("onApplied() does not repeat a request whose client has left", async () => {
+    const { proposals, kinds, state, endTurn } = setup();
+    const client = new AbortController();
+    const left = captureRefusal(proposals.propose({ ...REQUEST, call: client }));
+    const waiting = proposals.propose(REQUEST);
+    endTurn();
+    client.abort();
+    for (const term of [2, 3]) {
+      state.boundTerm = term;
+      proposals.onApplied(term);
+    }
+    expect(kinds.map(String)).toEqual(["put,put", "txn,put", "txn,put"]);
+    expect(await left).toMatch("canceled");
+    proposals.complete(101, "applied");
+    expect(await waiting).toBe("applied");
   });
 
   it("onSnapshot() keeps a batch that the snapshot may contain from being proposed again", async () => {

@@ -8,13 +8,14 @@
  * - Raft binds a batch to one term. If the batch has not appeared when an entry of a later term is
  *   applied, it is lost for good, and only then is it proposed again. If a snapshot may contain the
  *   batch, its fate is unknown, and its clients get a timeout, as in etcd.
+ * - A request is dropped if its client has left while it waited here. It could undo a later write.
  * - A batch that may be among the committed entries gets no timeout while the member keeps applying
  *   them. A client would gain nothing from an unknown outcome, and has its own deadline.
  *
  * Invariant: ids increase, so batches are ordered by deadline, and one timer for the first batch is
  * enough.
  */
-import { type Clock, Deferred, type Timer } from "@sagong/base";
+import { type Clock, Deferred, EMPTY_BYTES, type Timer } from "@sagong/base";
 import type { RaftNode, RaftStatus } from "@sagong/raft";
 import { StoreError } from "../errors/store-error.ts";
 import { BatchDelay } from "./batch-delay.ts";
@@ -46,7 +47,7 @@ interface Batch {
   readonly startedMs: number;
   /** The id after the last request of the batch. */
   endId: number;
-  readonly requests: readonly EncodedRequest[];
+  readonly requests: EncodedRequest[];
   /** The only term in which the batch can be applied. Undefined if it waits here, or if that is unknown. */
   term: number | undefined;
   /** The commit index at the batch's timeout. */
@@ -66,6 +67,8 @@ const OVERDUE_POLL_MS = 100;
 const BATCH_BYTES = 512 * 1024;
 /** Enough for the requests of one connection in one turn. Larger batches get their own memory. */
 const ENCODE_BUFFER_BYTES = 128 * 1024;
+/** An empty transaction. It takes the place of a dropped request, because ids are consecutive. */
+const NO_OPERATION: EncodedRequest = { kind: "txn", body: EMPTY_BYTES, requester: undefined };
 
 export class Proposals<Result, Response> {
   readonly #options: ProposalsOptions<Result, Response>;
@@ -144,7 +147,8 @@ export class Proposals<Result, Response> {
       if (batch.term === undefined || batch.term >= term) continue;
       batch.term = undefined;
       if (this.#closed) this.#rejectBatch(batch, this.#closed);
-      else if (this.#pending.get(batch.firstId)) this.#waiting.push(batch);
+      else if (batch.requests.some((_, i) => this.#pending.get(batch.firstId + i)))
+        this.#waiting.push(batch);
     }
     this.#waiting.sort((a, b) => a.firstId - b.firstId);
     this.#proposeWaiting();
@@ -265,7 +269,14 @@ export class Proposals<Result, Response> {
   #proposeWaiting(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const batch of waiting) this.#proposeBatch(batch);
+    for (const batch of waiting) {
+      for (const [i, { call }] of batch.requests.entries()) {
+        if (!(call?.isOver ?? call?.signal?.aborted)) continue;
+        batch.requests[i] = NO_OPERATION;
+        this.#pending.take(batch.firstId + i)?.reject(new StoreError("cancelled"));
+      }
+      this.#proposeBatch(batch);
+    }
   }
 
   #expire(): void {

@@ -2,6 +2,7 @@
  * Encodes a `RequestBatch` (proto/sagong/store.proto) from requests that are already encoded. So
  * the bytes from a client go into the log unchanged.
  */
+import type { ServerCall } from "@sagong/rpc";
 import { Writer } from "@sagong/rpc/message";
 import { REQUEST_TYPES, type RequestKind } from "../apply/request-types.ts";
 import type { EncodeBuffer } from "./encode-buffer.ts";
@@ -13,6 +14,8 @@ export interface EncodedRequest {
   readonly body: Uint8Array;
   /** An encoded `Requester` if authentication is enabled. */
   readonly requester: Uint8Array | undefined;
+  /** The client's call. Undefined for the member's own requests. */
+  readonly call?: Partial<Pick<ServerCall, "signal" | "isOver">> | undefined;
 }
 
 interface BatchOrigin {

@@ -15,6 +15,7 @@ import { MEMBER } from "../auth/authorization.ts";
 import { StoreError } from "../errors/store-error.ts";
 import { Requester } from "../gen/store.ts";
 import type { Proposals } from "./proposals.ts";
+import type { EncodedRequest } from "./request-batch.ts";
 
 interface ProposerDependencies {
   readonly proposals: Pick<Proposals<ApplyResult, ApplyResponse>, "propose">;
@@ -50,10 +51,11 @@ export class RequestProposer {
     request: Requests[Kind],
     requester: Requester | undefined,
     encoded?: Uint8Array,
+    call?: EncodedRequest["call"],
   ): PromiseLike<Responses[Kind]> {
     const { message } = REQUEST_TYPES[kind];
     const body = encoded ?? message.encode(request);
-    return this.#propose(kind, body, requester);
+    return this.#propose(kind, body, requester, call);
   }
 
   /** Proposes a request of the member itself. */
@@ -68,6 +70,7 @@ export class RequestProposer {
     kind: Kind,
     body: Uint8Array,
     requester: Requester | undefined,
+    call: EncodedRequest["call"],
   ): Deferred<Responses[Kind]> {
     const { proposals, maxRequestBytes, isBackedUp } = this.#parts;
     if (isBackedUp()) throw new StoreError("tooManyRequests");
@@ -77,6 +80,6 @@ export class RequestProposer {
     }
     const encoded = requester && Requester.encode(requester);
     // The applier answers each kind of request with its own type of response.
-    return proposals.propose({ kind, body, requester: encoded }) as Deferred<Responses[Kind]>;
+    return proposals.propose({ kind, body, requester: encoded, call }) as Deferred<Responses[Kind]>;
   }
 }

@@ -79,6 +79,6 @@ export class ClientProposer {
     const { costBytes, heapBytes = costBytes } = REQUEST_TYPES[kind];
     if (this.#isPlain(caller)) this.#quota.admitPlain(costBytes(request), heapBytes(request));
     else this.#quota.admit(costBytes(request));
-    return this.#log.propose(kind, request, requester, encoded);
+    return this.#log.propose(kind, request, requester, encoded, caller);
   }
 }
