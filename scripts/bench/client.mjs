@@ -34,14 +34,14 @@ const { startStores } = await import("@sagong/orchestrator/stores");
 const { FAULTS, measureRecovery } = await import("./client/recovery.mjs");
 
 const SIZES = [
-  { name: "100 B", bytes: 100, count: 10_000 },
+  { name: "100 B", bytes: 100, count: 30_000 },
   { name: "64 KiB", bytes: 65_536, count: 1_000 },
 ];
 const LOADS = [
   ...["put", "get", "watch"].flatMap((kind) =>
     SIZES.map((size) => ({ ...size, kind, name: `${kind}, ${size.name}` })),
   ),
-  { kind: "lock", name: "lock hand-over", bytes: 0, count: 60 },
+  { kind: "lock", name: "lock hand-over", bytes: 0, count: 300 },
 ];
 const isWanted = (/** @type {string} */ name) => name.includes(flags.only ?? "");
 

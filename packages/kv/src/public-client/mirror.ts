@@ -16,7 +16,7 @@ import type { Entry } from "./entry.ts";
 import { boundsOf, type KeyRange } from "./key-range.ts";
 import { anySignal, keepTrying, notify, type RecoveryOptions } from "./recovery.ts";
 import type { StoreClient } from "./store-client.ts";
-import { type Change, changeOf, LEADER_WAIT_MS } from "./watch.ts";
+import { type Change, changesOf, LEADER_WAIT_MS } from "./watch.ts";
 
 /**
  * A local copy of a range, as a map from keys to values. It changes by whole transactions, never
@@ -197,7 +197,7 @@ export class RangeMirror<Value> extends Map<string, Value> implements Mirror<Val
 
   /** Decodes all values first, so that a bad one leaves no half of a transaction. */
   #changesOf(events: readonly Event[]): readonly Change<Value>[] {
-    const changes = events.flatMap((event) => changeOf(event, this.#dependencies.codec) ?? []);
+    const changes = [...changesOf(events, this.#dependencies.codec)];
     return changes.map((change) => ({ ...change, previous: this.#entries.get(change.key) }));
   }
 

@@ -91,7 +91,9 @@ export class ChangeWatch<Value> implements Watch<Value> {
     let reloaded = 0;
     while (!signal.aborted) {
       try {
-        yield* this.#watchFrom(next, reloaded, signal);
+        // Each asynchronous generator adds promises to every change, so the inner one yields batches.
+        for await (const changes of this.#watchFrom(next, reloaded, signal))
+          for (const change of changes) yield change;
       } catch (error) {
         if (!(error instanceof CompactedError) || !onLost) throw error;
         next = error.compactRevision;
@@ -109,7 +111,7 @@ export class ChangeWatch<Value> implements Watch<Value> {
     startRevision: number,
     reloaded: number,
     signal: AbortSignal,
-  ): AsyncGenerator<Change<Value>> {
+  ): AsyncGenerator<Iterable<Change<Value>>> {
     const { client, clock, previous: prevKv, codec } = this.#dependencies;
     const spec = { ...boundsOf(this.#range), startRevision, prevKv, signal };
     const watch = client.watch({ ...spec, leaderWaitMs: LEADER_WAIT_MS });
@@ -124,15 +126,12 @@ export class ChangeWatch<Value> implements Watch<Value> {
     if (last) ask();
     try {
       for await (const { events, revision } of watch) {
-        for (const event of events) {
-          const change = changeOf(event, codec);
-          if (!change) continue;
-          if (!last) yield change;
-          else last.set(change.revision > reloaded ? change : change.key, change);
-        }
+        const changes = changesOf(events, codec);
+        if (!last) yield changes;
+        else for (const one of changes) last.set(one.revision > reloaded ? one : one.key, one);
         if (!last || revision < reloaded) continue;
         asking?.cancel();
-        yield* [...last.values()].toSorted((a, b) => a.revision - b.revision);
+        yield [...last.values()].toSorted((a, b) => a.revision - b.revision);
         last = undefined;
       }
     } finally {
@@ -141,7 +140,18 @@ export class ChangeWatch<Value> implements Watch<Value> {
   }
 }
 
-export function changeOf<Value>(
+/** Decodes each value when it is read, so that the changes before a bad one arrive. */
+export function* changesOf<Value>(
+  events: readonly Event[],
+  codec: Codec<Value>,
+): Generator<Change<Value>> {
+  for (const event of events) {
+    const change = changeOf(event, codec);
+    if (change) yield change;
+  }
+}
+
+function changeOf<Value>(
   { type, kv, prevKv }: Event,
   codec: Codec<Value>,
 ): Change<Value> | undefined {

@@ -6,7 +6,7 @@
  * Small messages are cut from a shared slab. Allocating and collecting a separate array buffer for
  * each message would cost more than all the writing (a sixth of the time of a store put).
  */
-import { encodeUtf8 } from "@sagong/base";
+import { encodeUtf8, uninitializedBytes } from "@sagong/base";
 import { type Uint64Halves, halvesOf } from "./halves.ts";
 import type { MessageType } from "./message-type.ts";
 
@@ -210,9 +210,8 @@ export class Writer {
 
   #grow(more: number): void {
     const written = this.#length - this.#start;
-    const grown: Uint8Array = new Uint8Array(
-      Math.max(written + more, written * 2, SLAB_LEFT_MIN_BYTES),
-    );
+    // The fields behind a large value must not move it a second time.
+    const grown = uninitializedBytes(Math.max(written + more + SLAB_LEFT_MIN_BYTES, written * 2));
     grown.set(this.#bytes.subarray(this.#start, this.#length));
     this.#bytes = grown;
     this.#start = 0;
