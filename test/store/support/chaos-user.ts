@@ -1,6 +1,6 @@
 /**
  * A program for `sagong chaos -- COMMAND` that does what disturbs the checkers most: it writes, uses
- * leases, deletes all keys and compacts. It ends with code 7 when it has seen three terms.
+ * leases, deletes all keys and compacts. It ends with code 7 after a change of leader.
  */
 import { spawn } from "node:child_process";
 import { setTimeout as delay } from "node:timers/promises";
@@ -14,7 +14,7 @@ const child = spawn(process.execPath, ["-e", "setInterval(() => {}, 1000)"], {
 });
 console.log(`child ${child.pid}, endpoints ${process.env["ETCDCTL_ENDPOINTS"]}`);
 const terms = new Set<number>();
-for (let round = 1; terms.size < 3; round++) {
+for (let round = 1; terms.size < 2 || round <= 20; round++) {
   try {
     terms.add((await store.admin.status(options)).term);
     const revision = await store.put("k00", new Uint8Array([0xff, round]), options);
