@@ -67,6 +67,9 @@ describe("sagong chaos", { timeout: 300_000 }, () => {
 
   it.each([
     [["--", "no-such-program"], 1, 'Cannot run "no-such-program": there is no such program'],
+    [["--", "A=1", "true"], 1, "sh -c 'LINE'"],
+    [["--", import.meta.filename], 1, "it is not executable"],
+    [["--duration=5"], 2, "Expected a duration from 1s to 30m"],
     [["--program=false"], 1, "it ended (exit code 1)"],
     [["--html=missing/run.html"], 1, "Cannot write the timeline to"],
     [["--duration=31m"], 2, "Expected a duration from 1s to 30m"],

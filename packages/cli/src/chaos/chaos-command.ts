@@ -1,7 +1,7 @@
 /** `sagong chaos`: starts three members, strikes their leaders, and checks what clients were told. */
 import { accessSync, constants, statSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { errorText } from "@sagong/base";
+import { errorText, parseDurationMs } from "@sagong/base";
 import { randomSeed } from "@sagong/base/real";
 import {
   EXIT_FAILURE,
@@ -12,12 +12,7 @@ import {
 } from "@sagong/base/terminal";
 import { renderHtml } from "@sagong/robustness/chaos";
 import { type Command as Program, InvalidArgumentError } from "commander";
-import {
-  createProgram,
-  parseArguments,
-  parseDurationFlag,
-  parseWholeNumber,
-} from "../command-line.ts";
+import { createProgram, parseArguments, parseWholeNumber } from "../command-line.ts";
 import { printJson, type ReportFlags, reportFormatOption } from "../report-format.ts";
 import { type ChaosSettings, createReport, exitCodeOf, recordedRun, reportText } from "./report.ts";
 import { runChaos } from "./run-chaos.ts";
@@ -101,7 +96,7 @@ function declareFlags(io: Io): Program {
 }
 
 function parseRunDuration(text: string): number {
-  const value = parseDurationFlag(text);
+  const value = parseDurationMs(text) ?? 0;
   if (value >= DURATION_MS_MIN && value <= DURATION_MS_MAX) return value;
   throw new InvalidArgumentError("Expected a duration from 1s to 30m.");
 }

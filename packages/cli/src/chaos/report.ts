@@ -1,5 +1,4 @@
 /** The result of `sagong chaos`: its JSON document, and the text and the page that follow from it. Pure. */
-import { quoteIfNeeded } from "@sagong/base";
 import {
   EXIT_FAILURE,
   EXIT_INTERRUPTED,
@@ -178,9 +177,7 @@ function commandLines(
 ): readonly string[] {
   if (!command) return [];
   const { exitCode, writes } = command;
-  const amount = dim(
-    `${countText(writes)} ${writes === 1 ? "write" : "writes"} of ${quoteIfNeeded(command.words[0] ?? "")}`,
-  );
+  const amount = dim(`${countText(writes)} ${writes === 1 ? "write" : "writes"} of its own`);
   const line = (mark: string, title: string): string =>
     `${mark} ${title.padEnd(TITLE_COLUMNS)}${amount}`;
   if (exitCode === undefined) return [line(dim("-"), "The command was stopped")];

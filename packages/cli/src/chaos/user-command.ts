@@ -54,8 +54,7 @@ export async function startUserCommand(
     );
   });
   await once(child, "spawn").catch((cause: unknown) => {
-    const why = hasCode(cause, "ENOENT") ? "there is no such program" : errorText(cause);
-    throw new Error(`Cannot run "${program}": ${why}`, { cause });
+    throw new Error(`Cannot run "${program}": ${explainStartError(program, cause)}`, { cause });
   });
   const printed = Promise.all([
     forwardLines(child.stdout, io.out),
@@ -73,6 +72,13 @@ export async function startUserCommand(
       child.stderr.destroy();
     },
   };
+}
+
+function explainStartError(program: string, error: unknown): string {
+  if (hasCode(error, "EACCES")) return "it is not executable. Put its interpreter first";
+  if (!hasCode(error, "ENOENT")) return errorText(error);
+  const hint = /[ =]/.test(program) ? ". For a line of the shell, write: -- sh -c 'LINE'" : "";
+  return `there is no such program${hint}`;
 }
 
 async function stopGroup(pid: number): Promise<void> {

@@ -68,6 +68,12 @@ const COMPARISONS: Readonly<Record<Comparison, number>> = {
 };
 
 export function compareOf<Value>(condition: Condition<Value>, codec: Codec<Value>): Compare {
+  const given: unknown = condition; // JavaScript callers have no type check.
+  if (!Array.isArray(given)) {
+    throw new TypeError(
+      `"if" has an item of type ${typeof given}, expected a list of conditions such as [isHeld]`,
+    );
+  }
   const [name, what, is] = condition;
   if (!Object.hasOwn(COMPARISONS, is)) {
     throw new TypeError(`Cannot compare by "${is}": expected one of =, !=, <, >`);

@@ -176,6 +176,10 @@ class EtcdStoreClient<Value> implements StoreClient<Value> {
     options?: CallOptions,
   ): Promise<TransactionResult<Do, Else, Value>> {
     refuseOtherFields("txn()", transaction, ["if", "do", "else"]);
+    for (const [name, list] of Object.entries(transaction)) {
+      if (list !== undefined && !Array.isArray(list))
+        throw new TypeError(`"${name}" is of type ${typeof list}, expected a list`);
+    }
     const { if: conditions = [], do: success = [], else: failure = [] } = transaction;
     const { succeeded, responses, header } = await this.#client.txn(
       {

@@ -20,7 +20,7 @@ import { type Change, changesOf, LEADER_WAIT_MS } from "./watch.ts";
 
 /**
  * A local copy of a range, as a map from keys to values. It changes by whole transactions, never
- * goes back, and recovers from every failure by itself. It shows one state of the store until your
+ * goes back, and recovers from outages by itself. It shows one state of the store until your
  * code awaits something.
  */
 export interface Mirror<Value = string> extends ReadonlyMap<string, Value>, Disposable {

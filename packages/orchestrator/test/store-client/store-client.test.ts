@@ -114,6 +114,9 @@ describe("StoreClient", () => {
     await expect(client.txn({ if: [wrong] })).rejects.toThrow(
       "Cannot compare version with 1: expected a number",
     );
+    await expect(client.txn({ if: wrong })).rejects.toThrow("expected a list of conditions");
+    const operation = { delete: "a" } as never;
+    await expect(client.txn({ do: operation })).rejects.toThrow('"do" is of type object');
   });
 
   it("watch() reports later puts, with the previous value", async () => {

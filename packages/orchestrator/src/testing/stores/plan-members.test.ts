@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { checkSettings } from "./plan-members.ts";
+import { checkSettings, flagsOf } from "./plan-members.ts";
 
 it.each([
   [3, "Cannot use settings 3: expected an object"],
@@ -10,11 +10,18 @@ it.each([
   [{ electionTimeoutMs: 1 }, "from 50 to 50000"],
   [{ program: [] }, "Cannot use program []"],
   [{ onCrash: true }, "Cannot use onCrash true: expected a function"],
-  [{ flags: ["--a"] }, "Cannot use flags [ '--a' ]"],
+  [{ flags: ["--a"] }, "Cannot use flags '--a'"],
+  [{ members: 1, flags: [{}, {}] }, "at most one object for each of the 1 members"],
   [{ flags: { "--a": 1 } }, "without leading dashes"],
   [{ flags: { a: undefined } }, 'Cannot use flags["a"] undefined'],
   [{ flags: { "data-dir": "here" } }, "one that startStores() does not set"],
   [{ flags: { "election-timeout": 500 } }, "expected the option electionTimeoutMs"],
 ])("checkSettings() refuses %j", (settings, message) => {
   expect(() => checkSettings(settings as never)).toThrow(message);
+});
+
+it("flagsOf() gives one object to all members, and a list's objects to one each", () => {
+  const all = (flags) => [0, 1].map((index) => flagsOf({ flags }, index));
+  expect(all({ a: 1 })).toEqual([{ a: 1 }, { a: 1 }]);
+  expect(all([{ a: 1 }])).toEqual([{ a: 1 }, undefined]);
 });

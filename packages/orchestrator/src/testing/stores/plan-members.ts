@@ -58,7 +58,7 @@ export function checkSettings(settings: StoresSettings): void {
   if (!isRecord(settings)) refuse("settings", settings, "an object such as { members: 3 }");
   const unknown = unknownOptionMessage(settings, SETTINGS);
   if (unknown !== undefined) throw new StoresError(`Cannot start a store: ${unknown}`);
-  const { program, flags = {}, onCrash }: StoresSettings = settings;
+  const { members = 3, program, flags = {}, onCrash }: StoresSettings = settings;
   for (const name of ["members", "electionTimeoutMs", "delayMs"] as const) {
     if (settings[name] !== undefined) checkNumber(name, settings[name]);
   }
@@ -69,6 +69,18 @@ export function checkSettings(settings: StoresSettings): void {
   if (onCrash !== undefined && typeof onCrash !== "function") {
     refuse("onCrash", onCrash, "a function");
   }
+  if (Array.isArray(flags) && flags.length > members) {
+    refuse("flags", flags, `at most one object for each of the ${members} members`);
+  }
+  for (const one of [flags].flat()) checkFlags(one);
+}
+
+/** The user's flags for the member at `index`. */
+export function flagsOf({ flags }: StoresSettings, index: number): Flags | undefined {
+  return [flags].flat()[Array.isArray(flags) ? index : 0];
+}
+
+function checkFlags(flags: Flags): void {
   if (!isRecord(flags)) refuse("flags", flags, 'an object such as { "snapshot-count": 100 }');
   const own = { ...planMembers("", [0, 0])[0]?.flags, "election-timeout": 0, "config-file": "" };
   for (const [name, value] of Object.entries(flags)) {

@@ -14,7 +14,7 @@ import { findAgreedLeader } from "./agreed-leader.ts";
 import { LocalMember } from "./local-member.ts";
 import { MemberNetwork } from "./member-network.ts";
 import type { Flags } from "./member-process.ts";
-import { checkNumber, checkSettings, planMembers } from "./plan-members.ts";
+import { checkNumber, checkSettings, flagsOf, planMembers } from "./plan-members.ts";
 import { type StoreMember, type Stores, StoresError, type StoresSettings } from "./stores.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -103,7 +103,7 @@ export class LocalStores implements Stores {
     const network = await MemberNetwork.open(plans);
     this.#network = network;
     this.defer(() => network.close());
-    this.members = plans.map(({ name, clientPort, flags }) => {
+    this.members = plans.map(({ name, clientPort, flags }, i) => {
       const variables = {
         ...withoutStoreSettings(env),
         ...network.environmentOf(name),
@@ -117,7 +117,7 @@ export class LocalStores implements Stores {
           ...(adaptFlags?.(flags) ?? flags),
           "election-timeout": electionTimeoutMs,
           "heartbeat-interval": Math.floor(electionTimeoutMs / 10),
-          ...this.#settings.flags,
+          ...flagsOf(this.#settings, i),
         },
         // On Windows, a process that is not detached ends with its parent.
         launch: { command, env: variables, detached: !IS_WINDOWS },

@@ -11,8 +11,11 @@ export interface StoresSettings {
   readonly delayMs?: number | undefined;
   /** A program that takes etcd's flags, such as `"etcd"`, or its words. Default: `sagong store`. */
   readonly program?: string | readonly string[] | undefined;
-  /** More flags for each member: `{ "snapshot-count": 100 }`. */
-  readonly flags?: Readonly<Record<string, string | number | boolean>> | undefined;
+  /** More flags for each member: `{ "snapshot-count": 100 }`. A list has those of m1, m2 and so on. */
+  readonly flags?:
+    | Readonly<Record<string, string | number | boolean>>
+    | readonly Readonly<Record<string, string | number | boolean>>[]
+    | undefined;
   /** Called when a member ends by itself. Default: prints a warning with the last log lines. */
   readonly onCrash?: ((member: StoreMember, error: Error) => void) | undefined;
 }
