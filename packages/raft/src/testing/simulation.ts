@@ -203,7 +203,8 @@ class Simulation {
     // A change in progress may leave one voter fewer.
     const left = voters.length - (this.#isChanging ? 1 : 0);
     this.#doomed = undefined;
-    if (!mayLoseDisk(this.#group, { member, voters: left })) return this.#network.release(member.id);
+    if (!mayLoseDisk(this.#group, { member, voters: left }))
+      return this.#network.release(member.id);
     this.#crash(member);
     member.loseDisk();
     this.report.lostDisks++;
