@@ -140,7 +140,7 @@ describe("Cluster", () => {
     expect(seen[1]?.events).toHaveLength(1);
     member.kill("process");
     await expect(world.settle(over, 1_000)).rejects.toThrow("reset");
-    await expect(write(cluster, member, "a", "2")).rejects.toThrow("refused");
+    await expect(write(cluster, member, "a", "2")).rejects.toThrow("ECONNREFUSED");
   });
 
   it("blocks a member at its next log line while nothing reads its log output", async () => {

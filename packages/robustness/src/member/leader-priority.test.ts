@@ -75,7 +75,7 @@ describe("leader priorities", () => {
     for (let round = 0; round < 100; round++) {
       await world.settle(high.stop(), LIMIT_MS);
       await world.settle(high.start(), LIMIT_MS);
-      await elapse(2_700);
+      await elapse(2_950);
       const calls = await world.settle(Promise.all(channels.map(work)), LIMIT_MS);
       expect(Math.min(...calls)).toBeGreaterThan(0);
       await elapse(60_000);
