@@ -1,9 +1,10 @@
 /** Store members as local processes, with faults. This entry loads nothing of Kubernetes. */
 export { openSelfCleaningFolder } from "../guarded-folder.ts";
+export { type LocalStores, openStores } from "./local-stores.ts";
 export { type Flags, type LaunchOptions, MemberProcess } from "./member-process.ts";
 export { type LinkQuality, PeerRelay, type Route } from "./peer-relay.ts";
 export { planMembers } from "./plan-members.ts";
-export { type LocalStores, openStores, startStores } from "./start-stores.ts";
+export { startStores } from "./start-stores.ts";
 export {
   type StoreFaults,
   type StoreMember,
