@@ -49,4 +49,9 @@ export const CORRECTIONS: readonly Correction[] = [
     ],
     why: "These flags had no effect.",
   },
+  {
+    part: "types",
+    changes: ["RpcError.mayHaveHappened is required"],
+    why: "Programs make an RpcError with its constructor, which sets this field by default.",
+  },
 ];
