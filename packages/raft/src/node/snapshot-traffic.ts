@@ -55,7 +55,8 @@ export class SnapshotTransfers {
       }
       ended?.(sent);
       this.#outgoing--;
-      raw.raft.replication.reportSnapshot(needed.to, sent);
+      // A transfer of an earlier term says nothing about the one that is under way now.
+      if (needed.term === raw.status.term) raw.raft.replication.reportSnapshot(needed.to, sent);
       this.#sendNext();
       this.#host.wake();
     });

@@ -485,6 +485,22 @@ describe("a leader that sends a snapshot", () => {
     await node.close();
   });
 
+  it("does not take the end of an earlier term's transfer for that of the current one", async () => {
+    const { node, transport, end } = await startTransfer();
+    const receive = (message) => transport.receiver.receive({ to: 1n, from: 2n, ...message });
+    receive({ kind: "timeout-now", term: 7 });
+    receive({ kind: "vote-response", term: 8, granted: true });
+    transport.sendSnapshot = () => new Promise((resolve) => (endSecond = resolve));
+    let endSecond;
+    receive({ ...appendResponse(3n, 40, true), term: 8 });
+    await vi.waitFor(() => expect(endSecond).toBeDefined());
+    end();
+    await new Promise((resolve) => setImmediate(resolve));
+    expect(node.inspect().replication.progress.get(3n).state).toBe("snapshot");
+    endSecond();
+    await node.close();
+  });
+
   it("labels the snapshot with its term as leader, even after it has stepped down", async () => {
     const { node, machine, transport } = await startLeader();
     let open: () => void = () => {};
