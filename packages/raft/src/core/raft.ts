@@ -435,7 +435,7 @@ export class Raft {
   }
 
   #onVote(message: Vote): void {
-    commitFromCandidate(this.log, message);
+    if (this.role !== "leader") commitFromCandidate(this.log, message);
     const granted = !this.isRejoining && mayVoteFor(this, message);
     if (granted && message.kind === "vote") {
       this.vote = message.from;
