@@ -1,10 +1,19 @@
 import { realClock } from "@sagong/base/real";
-import { createMemoryChannel } from "@sagong/rpc";
+import { createMemoryChannel, RpcError, StatusCode } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
 import { Endpoints } from "./endpoints.ts";
 
 const clock = realClock();
 const connect = () => createMemoryChannel([], { clock });
+
+it("call() repeats a write that a change of permissions has overtaken", async () => {
+  const errors = [
+    new RpcError(StatusCode.invalidArgument, "etcdserver: revision of auth store is old"),
+  ];
+  const write = async () => (errors.length > 0 ? Promise.reject(errors.pop()) : "written");
+  const ends = new Endpoints(["http://a"], { clock, connect });
+  expect(await ends.call("not-sent", {}, write)).toBe("written");
+});
 
 describe("replace()", () => {
   it("keeps the current endpoint if it is still listed, and otherwise notifies the streams", () => {

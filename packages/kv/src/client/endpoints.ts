@@ -134,8 +134,9 @@ export class Endpoints {
         mayHaveHappened ||= repeat !== "always" && !hadNoEffect(error);
         const lacksCertificate =
           attempt >= this.#channels.length && error.message.includes(CERTIFICATE_REQUIRED);
+        // A change of any user's permissions makes the store refuse the writes that are under way.
         const isLast =
-          error.code !== StatusCode.unavailable ||
+          (error.code !== StatusCode.unavailable && !isEtcdError(error, "oldAuthRevision")) ||
           lacksCertificate ||
           this.#isClosed ||
           (mayHaveHappened && !options.isRepeatable) ||
