@@ -253,6 +253,10 @@ class SimulationRun {
   async #checkLiveness(traffic: Traffic, injector: FaultInjector): Promise<void> {
     const healedMs = this.#world.nowMs;
     injector.heal();
+    // The end of a fault may need a member that is stopping just now.
+    for (const member of this.#cluster.members) {
+      if (member.isRunning) this.#restarter.forget(member);
+    }
     const isAtRest = await this.#world.runUntilTrue(() => injector.isAtRest, healedMs + REST_MS);
     assert(isAtRest, `faults are not over ${REST_MS} ms after their end`);
     // Writes that a disk refused because of a fault must succeed now.

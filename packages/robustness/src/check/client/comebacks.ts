@@ -31,7 +31,7 @@ export function checkComebacks(services: ServiceHistory, facts: ClientFacts): re
   ];
   return [
     ...outages.flatMap(({ what, fromMs, toMs, graceMs }) => {
-      const atMs = deadlineAfter(fromMs, facts.steady ?? [], graceMs);
+      const atMs = deadlineAfter(fromMs, facts.steady ?? [], { graceMs });
       if (toMs <= atMs) return [];
       return [
         { guarantee, text: `${what} was lost at ${fromMs} ms, and not back by ${atMs} ms`, atMs },

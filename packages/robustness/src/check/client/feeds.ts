@@ -65,7 +65,9 @@ class FeedReader {
         "client-says-stale",
         `isCurrent was true at ${staleMs} ms without ${describeEvent(due.event)}`,
       ];
-    const deadlineMs = deadlineAfter(Math.max(seenMs(due.revision), this.#feed.startedMs), steady);
+    const deadlineMs = deadlineAfter(seenMs(due.revision), steady, {
+      calledMs: this.#feed.startedMs,
+    });
     if (nowMs <= deadlineMs) return undefined;
     return ["client-goes-on", `${describeEvent(due.event)} was due at ${deadlineMs} ms`];
   }

@@ -12,10 +12,18 @@ export interface SteadyTime {
   survivors?: readonly string[];
 }
 
-/** The time by which the client must have reacted to something of `sinceMs`; `Infinity` if there is none. */
-export function deadlineAfter(sinceMs: number, times: readonly SteadyTime[], graceMs = 0): number {
+/**
+ * The time by which the client must have reacted to something of `sinceMs`; `Infinity` if there is none.
+ * A call that began at `calledMs` cannot have noticed a bad member before.
+ */
+export function deadlineAfter(
+  sinceMs: number,
+  times: readonly SteadyTime[],
+  { graceMs = 0, calledMs = 0 }: { readonly graceMs?: number; readonly calledMs?: number } = {},
+): number {
   for (const { fromMs, toMs, failoverMs, stepMs } of times) {
-    const deadlineMs = Math.max(fromMs + failoverMs, sinceMs + stepMs) + graceMs;
+    const movedMs = Math.max(fromMs, calledMs) + failoverMs;
+    const deadlineMs = Math.max(movedMs, sinceMs + stepMs) + graceMs;
     if (deadlineMs <= toMs) return deadlineMs;
   }
   return Infinity;
