@@ -39,6 +39,7 @@ export class SteadyTracker {
   /** The leader of the last period, if that had no trouble. */
   #formerLeader: Machine | undefined;
   #leader: Machine | undefined;
+  #removed: readonly Machine[] = [];
 
   constructor(options: SteadyTrackerOptions) {
     this.#options = options;
@@ -53,7 +54,10 @@ export class SteadyTracker {
       this.#troubles = undefined;
       return;
     }
-    const all = troubles + cut.map(({ name }) => name).join();
+    // A removed member answers for a while, as if it were cut off.
+    const voters = cluster.leader?.raftView()?.configuration.voters;
+    if (voters) this.#removed = members.filter(({ nodeId }) => !voters.includes(nodeId));
+    const all = troubles + [...cut, ...this.#removed].map(({ name }) => name).join();
     let time = this.times.at(-1);
     if (!time || all !== this.#troubles) {
       const wasSound = time && this.#troubles === "" && time.toMs - time.fromMs > SOUND_MS;
