@@ -71,6 +71,37 @@ describe("a harmless call of a client with several members", () => {
   });
 });
 
+it("watch() leaves a member that fails its probe one second after its last event", async () => {
+  const time = new VirtualClock();
+  const openedMs = [];
+  const watch = implement(WatchService, {
+    async *watch(_requests, { signal }) {
+      openedMs.push(time.monotonicMs());
+      await delay(time, 2_500, signal);
+      const kv = KeyValue.create({ modRevision: 2 });
+      yield WatchResponse.create({ events: [Event.create({ kv })] });
+      await delay(time, 60_000, signal);
+    },
+  });
+  const channel = createMemoryChannel([watch], { clock: time });
+  vi.spyOn(channel, "unary").mockImplementation(async (_method, _request, options) => {
+    await delay(time, options.timeoutMs);
+    throw new RpcError(StatusCode.deadlineExceeded, "too late");
+  });
+  const stop = new AbortController();
+  const client = createEtcdClient({ channels: [channel] }, { clock: time });
+  const spec = { key: encodeUtf8("a"), leaderWaitMs: Infinity, signal: stop.signal };
+  const batches = Array.fromAsync(client.watch(spec));
+  for (let ms = 0; ms < 4_000; ms += 100) {
+    await new Promise((resolve) => setImmediate(resolve));
+    time.advance(100);
+  }
+  stop.abort();
+  expect(await batches).toHaveLength(1);
+  expect(openedMs).toHaveLength(2);
+  expect(openedMs[1]).toBeGreaterThanOrEqual(3_500);
+});
+
 describe("put() of a client with several members", () => {
   it("is retried on the next member if the request was definitely not sent", async () => {
     const [first, second] = [

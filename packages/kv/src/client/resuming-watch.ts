@@ -2,7 +2,7 @@
  * A watch that outlives its streams. When a stream breaks, or its member no longer serves, the
  * watch goes on at the next endpoint with the first revision that it has not delivered.
  */
-import { type Clock, sleep } from "@sagong/base";
+import { type Clock, sleep, type Timer } from "@sagong/base";
 import { type Channel, RpcError, StatusCode } from "@sagong/rpc";
 import {
   FilterType,
@@ -111,10 +111,14 @@ export class ResumingWatch implements StoreWatch {
       stream.interruption ??= why;
       call.cancel();
     };
+    let recheck: Timer | undefined;
     const onProbe = (failure: RpcError | undefined): void => {
-      if (!failure) this.#givesUpAtMs = undefined;
-      // On a slow link, the probe's answer waits behind the events.
-      else if (this.#clock.monotonicMs() - stream.deliveredAtMs > FLOWING_MS) interrupt(failure);
+      recheck?.cancel();
+      if (!failure) return void (this.#givesUpAtMs = undefined);
+      // On a slow link, the probe's answer waits behind the events. So the stream stays while they flow.
+      const leftMs = stream.deliveredAtMs + FLOWING_MS - this.#clock.monotonicMs();
+      if (leftMs < 1) interrupt(failure);
+      else recheck = this.#clock.schedule(leftMs, () => onProbe(failure));
     };
     const stops = [this.#endpoints.onPreferred(() => interrupt("moved"))];
     if (leaderWaitMs !== undefined) stops.push(this.#endpoints.probeOf(channel).listen(onProbe));
@@ -134,6 +138,7 @@ export class ResumingWatch implements StoreWatch {
       },
       close: () => {
         for (const stop of stops) stop();
+        recheck?.cancel();
         this.#ask = undefined;
         call.cancel();
       },
