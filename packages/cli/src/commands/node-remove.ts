@@ -11,7 +11,7 @@ interface Flags {
 }
 
 const TIMEOUT_MS = 300_000;
-const MOVE_ADVICE = [
+export const MOVE_ADVICE: readonly string[] = [
   "For servers of `sagong deploy`, `sagong deploy --remove` moves the volumes first.",
   "To move a volume that has backups, stop the clients that write to it. Then run `sagong backup now` and `sagong backup restore-volumes VOLUME --server OTHER`.",
 ];

@@ -34,6 +34,7 @@ import type { ComponentDependencies } from "@sagong/client/controller";
 import { ConnectionError, type RestRequest } from "@sagong/client/rest";
 import { removeMachine } from "@sagong/orchestrator/parts";
 import { runScheduler } from "@sagong/scheduler";
+import { MOVE_ADVICE } from "../../../../packages/cli/src/commands/node-remove.ts";
 import { repositoryRoot } from "../../../support/repository-root.ts";
 import {
   type Answer,
@@ -217,7 +218,11 @@ class MemoryWorld implements World {
     const say = (line: string): void => void (output += `${line}\n`);
     const store = { memberList: async () => ({ members: [] }) };
     const admin = { client: this.#cluster.client, store } as never; // A node without a member needs no more.
-    const options = { name, timeoutMs: 60_000, confirm: async () => flags.includes("--yes") };
+    const confirm = async (warning: string): Promise<boolean> => {
+      for (const line of [warning, ...MOVE_ADVICE]) say(line);
+      return flags.includes("--yes");
+    };
+    const options = { name, timeoutMs: 60_000, confirm };
     const signal = new AbortController().signal;
     try {
       await removeMachine(options, admin, { clock: this.#clock, signal, say });
