@@ -102,6 +102,26 @@ it("watch() leaves a member that fails its probe one second after its last event
   expect(openedMs[1]).toBeGreaterThanOrEqual(3_500);
 });
 
+it("watch() ends its probes when it is stopped, even if nobody reads on", async () => {
+  const time = new VirtualClock();
+  const watch = implement(WatchService, {
+    async *watch(_requests, { signal }) {
+      const kv = KeyValue.create({ modRevision: 2 });
+      yield WatchResponse.create({ events: [Event.create({ kv })] });
+      await delay(time, 60_000, signal);
+    },
+  });
+  const channel = createMemoryChannel([watch], { clock: time });
+  const probes = vi.spyOn(channel, "unary");
+  const stop = new AbortController();
+  const spec = { key: encodeUtf8("a"), leaderWaitMs: Infinity, signal: stop.signal };
+  const batches = createEtcdClient({ channels: [channel] }, { clock: time }).watch(spec);
+  await batches[Symbol.asyncIterator]().next();
+  stop.abort();
+  time.advance(5_000);
+  expect(probes).not.toHaveBeenCalled();
+});
+
 describe("put() of a client with several members", () => {
   it("is retried on the next member if the request was definitely not sent", async () => {
     const [first, second] = [

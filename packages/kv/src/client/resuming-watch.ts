@@ -137,12 +137,15 @@ export class ResumingWatch implements StoreWatch {
         this.#isProgressWanted = false;
       },
       close: () => {
+        signal?.removeEventListener("abort", stream.close);
         for (const stop of stops) stop();
         recheck?.cancel();
         this.#ask = undefined;
         call.cancel();
       },
     };
+    // A reader that has stopped reading never lets the generator close the stream.
+    signal?.addEventListener("abort", stream.close);
     return stream;
   }
 
@@ -165,5 +168,5 @@ interface WatchStream {
   interruption: Interruption | undefined;
   deliveredAtMs: number;
   create(): Promise<void>;
-  close(): void;
+  readonly close: () => void;
 }
