@@ -17,11 +17,13 @@ export function adaptToEtcd(profile: TrafficProfile): TrafficProfile {
   };
 }
 
-/** etcd's validator needs the answer to the store's first write, so this write is alone and patient. */
+/** etcd's validator needs a read of the empty store and the answer to its first write, so both are alone and patient. */
 export async function makeFirstWrite(cluster: ChaosCluster, { recorder }: Traffic): Promise<void> {
   const leader = await cluster.leader();
   const asking = { client: "first", member: leader.name, channel: cluster.channel(leader) };
   const request: KvRequest = { kind: "put", key: "first", value: "first" };
+  const read: KvRequest = { kind: "range", key: "first" };
+  await recorder.perform(asking, read, { timeoutMs: FIRST_WRITE_TIMEOUT_MS });
   const outcome = await recorder.perform(asking, request, { timeoutMs: FIRST_WRITE_TIMEOUT_MS });
   await asking.channel.close();
   if (outcome.kind !== "answered") throw new Error(`Cannot make the first write: ${outcome.error}`);
