@@ -21,10 +21,19 @@ export function adaptToEtcd(profile: TrafficProfile): TrafficProfile {
 export async function makeFirstWrite(cluster: ChaosCluster, { recorder }: Traffic): Promise<void> {
   const leader = await cluster.leader();
   const asking = { client: "first", member: leader.name, channel: cluster.channel(leader) };
-  const request: KvRequest = { kind: "put", key: "first", value: "first" };
-  const read: KvRequest = { kind: "range", key: "first" };
-  await recorder.perform(asking, read, { timeoutMs: FIRST_WRITE_TIMEOUT_MS });
-  const outcome = await recorder.perform(asking, request, { timeoutMs: FIRST_WRITE_TIMEOUT_MS });
-  await asking.channel.close();
-  if (outcome.kind !== "answered") throw new Error(`Cannot make the first write: ${outcome.error}`);
+  const requests: readonly KvRequest[] = [
+    { kind: "range", key: "first" },
+    { kind: "put", key: "first", value: "first" },
+  ];
+  try {
+    for (const request of requests) {
+      const outcome = await recorder.perform(asking, request, {
+        timeoutMs: FIRST_WRITE_TIMEOUT_MS,
+      });
+      if (outcome.kind !== "answered")
+        throw new Error(`Cannot make the first ${request.kind}: ${outcome.error}`);
+    }
+  } finally {
+    await asking.channel.close();
+  }
 }
