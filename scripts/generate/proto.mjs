@@ -19,6 +19,7 @@ const MODULES = {
   "v3lockpb/lock.proto": "packages/kv/src/gen/lock.ts",
   "v3electionpb/election.proto": "packages/kv/src/gen/election.ts",
   "sagong/follow.proto": "packages/kv/src/gen/follow.ts",
+  "sagong/monitor.proto": "packages/kv/src/gen/monitor.ts",
   "sagong/store.proto": "packages/kv/src/gen/store.ts",
   "sagong/takeover.proto": "packages/kv/src/gen/takeover.ts",
   "sagong/raft.proto": "packages/raft/src/gen/raft.ts",

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
+import { createEtcdClient, type EtcdClient, MonitorService } from "@sagong/kv/client";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { storeCluster, type StoreProcess } from "../support/store-process.ts";
 import { findRelease, LAST_RELEASE } from "../support/tools.ts";
@@ -50,6 +50,11 @@ describe("a store with members of this version and of the last release", () => {
           member.program = programs[i] ?? "";
           await member.start();
           await waitUntilHealthy(member);
+          if (programs !== current) continue;
+          // The report goes through the log, also to members that do not know it.
+          const client = createEtcdClient({ endpoints: [member.endpoint] }, { clock: realClock() });
+          onTestFinished(() => client.close());
+          await client.call(MonitorService.methods.reportBackup, { revision: 1 });
         }
       }
       const { acknowledged, failures, longestGapMs } = await load.stop();

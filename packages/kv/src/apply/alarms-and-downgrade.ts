@@ -1,7 +1,7 @@
 /**
- * Cluster-wide state: the alarms, any downgrade in progress, and whether the store follows an etcd.
- * This state is the same on every member. It is stored in the applied mark, so it is always
- * consistent with the data.
+ * Cluster-wide state: the alarms, any downgrade in progress, whether the store follows an etcd, and
+ * how far its backup has got. This state is the same on every member. It is stored in the applied
+ * mark, so it is always consistent with the data.
  *
  * Alarms refuse requests as in etcd: CORRUPT refuses changes of keys and leases, NOSPACE refuses
  * requests that need space. Reads continue to work.
@@ -16,13 +16,14 @@ import {
   type DowngradeRequest,
 } from "../gen/rpc.ts";
 import type { FollowState } from "../gen/follow.ts";
-import type { AppliedMark, DamageReport } from "../gen/store.ts";
+import type { AppliedMark, BackupMark, DamageReport } from "../gen/store.ts";
 import type { RequestType } from "./request-types.ts";
 
 export class AlarmsAndDowngrade {
   #alarms: readonly AlarmMember[] = [];
   #downgradeTarget = "";
   #damaged: readonly bigint[] = [];
+  #backup: BackupMark | undefined;
   /** Undefined if the store has never followed an etcd. */
   follow: FollowState | undefined;
 
@@ -48,13 +49,20 @@ export class AlarmsAndDowngrade {
     return this.#damaged;
   }
 
+  /** Undefined if no backup has reported. */
+  get backup(): BackupMark | undefined {
+    return this.#backup;
+  }
+
   load({
     alarms,
     downgradeTarget,
     damaged,
     follow,
-  }: Pick<AppliedMark, "alarms" | "downgradeTarget" | "damaged" | "follow">): void {
+    backup,
+  }: Pick<AppliedMark, "alarms" | "downgradeTarget" | "damaged" | "follow" | "backup">): void {
     this.follow = follow;
+    this.#backup = backup;
     this.#damaged = damaged;
     this.#alarms = alarms;
     this.#downgradeTarget = downgradeTarget;
@@ -94,6 +102,12 @@ export class AlarmsAndDowngrade {
     const all = new Set([...this.#damaged, ...damaged]);
     for (const id of repaired) all.delete(id);
     this.#damaged = [...all];
+  }
+
+  /** A report that arrives late does not replace a newer one. */
+  recordBackup(mark: BackupMark): void {
+    if (mark.revision === 0) this.#backup = undefined;
+    else if (mark.revision >= (this.#backup?.revision ?? 0)) this.#backup = mark;
   }
 
   changeDowngrade({ action, version }: DowngradeRequest): void {

@@ -277,6 +277,7 @@ export const REQUEST_TYPES: {
     costBytes: needsNoSpace,
     *apply(state, request) {
       state.declarations.updateDamagedMembers(request);
+      if (request.backup) state.declarations.recordBackup(request.backup);
       if (request.comparisonId !== 0) yield* state.served.record(request.comparisonId, state);
       return { header: undefined };
     },

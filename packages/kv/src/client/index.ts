@@ -19,6 +19,7 @@ export { leave, Queue, setValue, type JoinResult } from "./queue.ts";
 // Messages of the client
 export { Permission, PermissionType } from "../gen/auth.ts";
 export { FollowService, type FollowStatus } from "../gen/follow.ts";
+export { type Inspection, MonitorService } from "../gen/monitor.ts";
 export { Event, EventType, KeyValue } from "../gen/kv.ts";
 export {
   AlarmAction,

@@ -114,12 +114,24 @@ export interface DamageReport {
   readonly damaged: readonly bigint[];
   readonly repaired: readonly bigint[];
   readonly comparisonId: number;
+  readonly backup: BackupMark | undefined;
 }
 
 export const DamageReport: MessageType<DamageReport> = tableMessage("sagong.store.DamageReport", () => ({
   damaged: [1, "uint64Big", "repeated"],
   repaired: [2, "uint64Big", "repeated"],
   comparisonId: [3, "uint32"],
+  backup: [4, BackupMark],
+}));
+
+export interface BackupMark {
+  readonly revision: number;
+  readonly timeMs: number;
+}
+
+export const BackupMark: MessageType<BackupMark> = tableMessage("sagong.store.BackupMark", () => ({
+  revision: [1, "int64"],
+  timeMs: [2, "int64"],
 }));
 
 export interface ServedRequest {
@@ -455,6 +467,7 @@ export interface AppliedMark {
   readonly downgradeTarget: string;
   readonly damaged: readonly bigint[];
   readonly firstCheckpointTerm: number;
+  readonly backup: BackupMark | undefined;
   readonly follow: FollowState | undefined;
 }
 
@@ -470,6 +483,7 @@ function createAppliedMark(fields: Partial<AppliedMark> = {}): AppliedMark {
     downgradeTarget: fields.downgradeTarget ?? "",
     damaged: fields.damaged ?? [],
     firstCheckpointTerm: fields.firstCheckpointTerm ?? 0,
+    backup: fields.backup,
     follow: fields.follow,
   };
 }
@@ -485,6 +499,7 @@ function writeAppliedMark(message: AppliedMark, writer: Writer): void {
   if (message.downgradeTarget !== "") { writer.uint32(66); writer.string(message.downgradeTarget); }
   if (message.damaged.length > 0) { writer.uint32(74); writer.packed(() => { for (const item of message.damaged) writer.uint64Big(item); }); }
   if (message.firstCheckpointTerm !== 0) { writer.uint32(80); writer.uint64(message.firstCheckpointTerm); }
+  if (message.backup !== undefined) { writer.uint32(90); writer.message(BackupMark, message.backup); }
   if (message.follow !== undefined) { writer.uint32(122); writer.message(FollowState, message.follow); }
 }
 
@@ -499,6 +514,7 @@ function readAppliedMark(reader: Reader, end: number): AppliedMark {
   let downgradeTarget_: string = "";
   const damaged_: bigint[] = [];
   let firstCheckpointTerm_: number = 0;
+  let backup_: BackupMark | undefined = undefined;
   let follow_: FollowState | undefined = undefined;
   while (reader.position < end) {
     const tag = reader.tag();
@@ -514,11 +530,12 @@ function readAppliedMark(reader: Reader, end: number): AppliedMark {
       case 72: damaged_.push(reader.uint64Big()); break;
       case 74: reader.packed(() => { damaged_.push(reader.uint64Big()); }); break;
       case 80: firstCheckpointTerm_ = reader.uint64(); break;
+      case 90: backup_ = reader.message(BackupMark); break;
       case 122: follow_ = reader.message(FollowState); break;
       default: reader.skip(tag);
     }
   }
-  return { index: index_, term: term_, revision: revision_, compactRevision: compactRevision_, leasesCheck: leasesCheck_, authCheck: authCheck_, alarms: alarms_, downgradeTarget: downgradeTarget_, damaged: damaged_, firstCheckpointTerm: firstCheckpointTerm_, follow: follow_ };
+  return { index: index_, term: term_, revision: revision_, compactRevision: compactRevision_, leasesCheck: leasesCheck_, authCheck: authCheck_, alarms: alarms_, downgradeTarget: downgradeTarget_, damaged: damaged_, firstCheckpointTerm: firstCheckpointTerm_, backup: backup_, follow: follow_ };
 }
 
 export const AppliedMark: MessageType<AppliedMark> = messageType("sagong.store.AppliedMark", {

@@ -238,6 +238,7 @@ class Store implements RunningStore {
       storeLimits: limitsForMemory(this.#memoryBytes, this.#heapBytes),
       jobThread: this.#jobThread,
       jwtKeys,
+      certificates: () => [tls.client, tls.peer].flatMap((side) => side?.expiries() ?? []),
       source: this.#source,
       afterCurrent: (callback) => process.nextTick(callback),
       defer: setImmediate,

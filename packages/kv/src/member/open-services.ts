@@ -36,6 +36,7 @@ import type { Upkeep } from "../upkeep/open-upkeep.ts";
 import type { AuthRequests } from "./auth-requests.ts";
 import type { GuardedKeyAccess } from "./guarded-key-access.ts";
 import type { MaintenanceRequests } from "./maintenance-requests.ts";
+import { createMonitorService } from "./monitor-service.ts";
 import type { BackgroundTasks } from "./open-background.ts";
 import type { Consensus } from "./open-consensus.ts";
 import type { Leases } from "./open-leases.ts";
@@ -116,6 +117,7 @@ export function openServices(context: MemberContext, parts: ServiceParts): Servi
     takeTurns(createAuthService(parts.users), fairness),
     watchService(context, parts, budgetOf),
     createFollowService(follower, parts.header),
+    takeTurns(createMonitorService(context, parts), fairness),
   ].map((service) => addGuard(guardCopy(service, follower, context.config.follow)));
   const queues = { ...context, channel: createMemoryChannel(basic, { clock }) };
   const services = [

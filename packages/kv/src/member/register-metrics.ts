@@ -6,7 +6,7 @@ import type { Consensus } from "./open-consensus.ts";
 import type { MemberContext } from "./surroundings.ts";
 
 export function registerMetrics(
-  { registry, raft, config, state, identity, clientUse }: MemberContext,
+  { registry, raft, config, state, identity, clientUse, certificates }: MemberContext,
   { consensus, quota }: { readonly consensus: Consensus; readonly quota: Quota },
 ): void {
   const { machine, membership } = state;
@@ -32,6 +32,32 @@ export function registerMetrics(
       kind: "gauge",
     },
     () => Number(quota.isAlarmedByDisk),
+  );
+  // A value that the member does not have is left out.
+  const optional = (name: string, help: string, read: () => number | undefined): void =>
+    registry.registerMultiCallback({ name: `sagong_store_${name}`, help, kind: "gauge" }, () => {
+      const value = read();
+      return value === undefined ? [] : [[{}, value]];
+    });
+  const { declarations } = state.applier;
+  optional(
+    "backup_timestamp_seconds",
+    "The continuous backup holds all changes up to this Unix time.",
+    () => declarations.backup && declarations.backup.timeMs / 1_000,
+  );
+  optional(
+    "disk_available_bytes",
+    "Space on the disk that writes can still take before the member refuses them.",
+    () => quota.disk?.availableBytes,
+  );
+  optional("disk_size_bytes", "Size of the member's disk.", () => quota.disk?.totalBytes);
+  registry.registerMultiCallback(
+    {
+      name: "sagong_store_certificate_expiration_timestamp_seconds",
+      help: "Unix time at which the first certificate in the file of this flag expires.",
+      kind: "gauge",
+    },
+    () => (certificates?.() ?? []).map(({ flag, expiresMs }) => [{ flag }, expiresMs / 1_000]),
   );
   registerReadings(registry, {
     memberId,

@@ -11,6 +11,7 @@ import type { MemberHistory } from "../cluster/member-history.ts";
 import type { StoreConfig } from "../config/store-config.ts";
 import type { MemberDisk } from "../disk/member-disk.ts";
 import type { EtcdSource } from "../follow/etcd-source.ts";
+import type { CertificateExpiry } from "../gen/monitor.ts";
 import type { StoreMetrics } from "../http/store-metrics.ts";
 import type { ClientActivity } from "../rpc/client-activity.ts";
 import type { JobThread } from "../mvcc/job-host.ts";
@@ -43,6 +44,8 @@ export interface MemberDependencies {
   readonly isServing: () => boolean;
   /** The keys for login tokens if `config.authToken` is jwt. */
   readonly jwtKeys?: JwtKeys | undefined;
+  /** When the certificates in use expire. Default: there are none. */
+  readonly certificates?: () => readonly CertificateExpiry[];
   /** The etcd of `config.follow`. The caller closes it. */
   readonly source?: EtcdSource | undefined;
   /** The part of V8's heap that this member may use. Default: unlimited. */
@@ -83,6 +86,7 @@ export interface MemberContext extends Pick<
   | "onFatal"
   | "isServing"
   | "jwtKeys"
+  | "certificates"
   | "source"
   | "heapBytes"
   | "jobThread"

@@ -78,6 +78,7 @@ describe("guardMethods()", () => {
       "Maintenance/hash",
       "Maintenance/hashKv",
       "Auth/authenticate",
+      "Monitor/inspect",
       "Lock/lock",
       "Lock/unlock",
       "Election/campaign",
@@ -97,6 +98,7 @@ describe("guardMethods()", () => {
     expect(findAllowedMethods({ isLearner })).toEqual([
       "Maintenance/status",
       "Maintenance/snapshot",
+      "Monitor/inspect",
     ]);
     const input = RangeRequest.create({ serializable: true });
     expect(callOutcome(KvService, "range", { isLearner, input })).toBe("ok");
@@ -109,6 +111,7 @@ describe("guardMethods()", () => {
       "Cluster/memberList",
       "Maintenance/alarm",
       "Maintenance/status",
+      "Monitor/inspect",
     ]);
     expect(callOutcome(KvService, "range", { isDamaged })).toBe("corrupt");
   });

@@ -19,6 +19,7 @@ import {
   WatchService,
 } from "../gen/rpc.ts";
 import { FollowService } from "../gen/follow.ts";
+import { MonitorService } from "../gen/monitor.ts";
 
 const { put, deleteRange, txn, compact, leaseGrant, leaseRevoke } = REQUEST_TYPES;
 const { alarm, downgrade, auth } = REQUEST_TYPES;
@@ -90,6 +91,10 @@ export const METHODS: ReadonlyMap<string, MethodAccess> = new Map([
     fence: needsGuardedAccess("root"),
     unfence: needsGuardedAccess("root"),
     promote: needsGuardedAccess("root"),
+  }),
+  ...methodAccessEntries(MonitorService, {
+    reportBackup: needsGuardedAccess("root"), // Like a snapshot.
+    inspect: openToAll("user", "learner", "damaged member"), // Like the status.
   }),
   // These services write and read their keys in the caller's name.
   ...methodAccessEntries(LockService, {

@@ -258,6 +258,7 @@ export class KvStateMachine implements StateMachine {
       downgradeTarget: declarations.downgradeTarget,
       damaged: declarations.damaged,
       follow: declarations.follow,
+      backup: declarations.backup,
     };
     // Written even if the batch contains no blocks, so that missing earlier blocks are detected.
     medium.put(BLOCKS_CHECK_KEY, store.log.check.encode());

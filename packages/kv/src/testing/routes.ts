@@ -12,6 +12,7 @@ import {
   WatchService,
 } from "../gen/rpc.ts";
 import { FollowService } from "../gen/follow.ts";
+import { MonitorService } from "../gen/monitor.ts";
 import { METHODS } from "../rpc/methods.ts";
 
 export { HTTP_ROUTES } from "../http/http-handler.ts";
@@ -24,6 +25,7 @@ export const SERVICES: readonly ServiceDescriptor[] = [
   MaintenanceService,
   AuthService,
   FollowService,
+  MonitorService,
   LockService,
   ElectionService,
 ];

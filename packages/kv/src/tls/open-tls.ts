@@ -17,6 +17,7 @@ import type {
 } from "@sagong/rpc";
 import { readRevokedSerials } from "@sagong/rpc/x509";
 import type { TlsFiles, TlsSide } from "../config/store-config.ts";
+import type { CertificateExpiry } from "../gen/monitor.ts";
 import { refusalOf } from "./certificate-rules.ts";
 import { type NamedFile, createReloadingReader, TlsFileError } from "./reload-files.ts";
 import { ensureSelfSigned } from "./self-signed.ts";
@@ -26,6 +27,8 @@ export interface OpenTls {
   readonly server: ServerTls;
   /** The client side. It is used only between peers, which are clients and servers of each other. */
   readonly channel: NonNullable<ChannelOptions["tls"]>;
+  /** When the files in use expire. Self-signed certificates are left out, because they renew themselves. */
+  expiries(): readonly CertificateExpiry[];
 }
 
 interface TlsDependencies {
@@ -75,7 +78,16 @@ export function openTls(files: TlsFiles, side: TlsSide, owner: TlsDependencies):
   const takesFromEverywhere = side === "client" || files.skipsSourceCheck === true;
   const refusal = (client: VerifiedPeer): Refusal | Promise<Refusal> =>
     refusalByRules(client) ?? (takesFromEverywhere ? undefined : checkPeerAddress(client, names));
+  const expiryOf = (flag: string, pem: string): CertificateExpiry => ({
+    flag: `${prefix}${flag}`,
+    expiresMs: firstExpiryMs(pem),
+  });
   return {
+    expiries: () => [
+      ...(files.selfSignedYears === undefined ? [expiryOf("cert-file", pair().cert)] : []),
+      ...(clientPair === pair ? [] : [expiryOf("client-cert-file", clientPair().cert)]),
+      ...(ca ? [expiryOf("trusted-ca-file", ca())] : []),
+    ],
     server: {
       ...pair(),
       ...(ca ? { clientCa: ca() } : {}),
@@ -176,6 +188,12 @@ function createCaLoader(file: NamedFile, owner: TlsDependencies): () => string {
 }
 
 const CERTIFICATES = /-----BEGIN CERTIFICATE-----[^-]*(?:-----END CERTIFICATE-----)?/g;
+
+/** A chain is only as good as its first certificate to expire. */
+export function firstExpiryMs(pem: string): number {
+  const all = pem.match(CERTIFICATES) ?? [pem];
+  return Math.min(...all.map((one) => new X509Certificate(one).validToDate.getTime()));
+}
 
 function createCrlLoader(file: NamedFile, owner: TlsDependencies): () => ReadonlySet<string> {
   const use = ([bytes = Buffer.alloc(0)]: readonly Buffer[]): ReadonlySet<string> =>

@@ -112,6 +112,14 @@ export class Quota {
     return this.#measuredBytes;
   }
 
+  /** `availableBytes` is what writes can still take. Undefined without a disk. */
+  get disk(): { readonly availableBytes: number; readonly totalBytes: number } | undefined {
+    const { freeBytes, totalBytes } = this.#room;
+    if (totalBytes === Infinity) return undefined;
+    const availableBytes = Math.max(0, Math.floor(freeBytes - reserveBytesOf(this.#room)));
+    return { availableBytes, totalBytes };
+  }
+
   get heap(): HeapUse {
     return this.#options.heap;
   }
