@@ -49,8 +49,14 @@ export async function commandsPage() {
 async function sectionsOf(words) {
   const heading = `${words.length === 1 ? "###" : "####"} sagong ${words.join(" ")}`;
   if (words.join(" ") === "store") {
+    const setup = await sectionsOf(["store", "setup"]);
     const gateway = await sectionsOf(["store", "gateway", "start"]);
-    return [heading, "Run one member of the store. It has [etcd's flags](flags.md).", ...gateway];
+    return [
+      heading,
+      "Run one member of the store. It has [etcd's flags](flags.md).",
+      ...setup,
+      ...gateway,
+    ];
   }
   const help = await helpOf(words);
   const own = help

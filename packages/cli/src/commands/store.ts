@@ -38,6 +38,10 @@ export async function storeCommand(args: readonly string[], io: Io): Promise<num
     const { storeGatewayCommand } = await import("./store-gateway.ts");
     return await storeGatewayCommand(args.slice(1), io);
   }
+  if (args[0] === "setup") {
+    const { storeSetupCommand } = await import("./store-setup.ts");
+    return await storeSetupCommand(args.slice(1), io);
+  }
   if (args[0] === "grpc-proxy") {
     printError(io, `sagong store: ${NO_GRPC_PROXY}`);
     return EXIT_USAGE;

@@ -31,7 +31,10 @@ const DISPATCHED: Readonly<Record<string, readonly Candidate[]>> = {
     { value: "start-empty", about: "give up the missing files of a volume" },
   ],
   node: [{ value: "remove", about: "remove a machine from the cluster" }],
-  store: [{ value: "gateway", about: "provide one address for all members" }],
+  store: [
+    { value: "setup", about: "write certificates and settings for servers" },
+    { value: "gateway", about: "provide one address for all members" },
+  ],
 };
 
 /** `sagong` itself. It accepts the flags that choose a cluster before a command. */

@@ -11,7 +11,7 @@ export {
   usableToken,
 } from "./bootstrap-token.ts";
 export { CertificateAuthorities, certificatesIn } from "./certificate-authorities.ts";
-export { renewAuthority } from "./certificate-authority.ts";
+export { type Authority, openAuthority, renewAuthority } from "./certificate-authority.ts";
 export {
   type AlternativeName,
   type CertificateRequest,
@@ -39,8 +39,10 @@ export { normalizeCertificates, parseCertificate, type PemBlock, pemBlocks } fro
 export {
   type ClusterPki,
   FRONT_PROXY_NAME,
+  type LeafSpec,
   makeStoreCertificates,
   openFrontProxy,
+  openLeaf,
   openPki,
   STORE_CERTIFICATES,
 } from "./pki.ts";

@@ -7,7 +7,13 @@
 import type { X509Certificate } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import type { Clock } from "@sagong/base";
-import { encodeName, type Subject, subjectName, writeCertificate } from "@sagong/rpc/x509";
+import {
+  type CertificateContent,
+  encodeName,
+  type Subject,
+  subjectName,
+  writeCertificate,
+} from "@sagong/rpc/x509";
 import {
   type Authority,
   CA_DAYS,
@@ -82,7 +88,7 @@ export async function openPki(
   mkdirSync(dir, { recursive: true, mode: 0o700 });
   const authority = openAuthority(dir, { clock, subject: AUTHORITY, say });
   const leaf = async (name: string, spec: LeafSpec): Promise<KeyPair> =>
-    openLeaf(dir, { name, spec, authority, clock, days: LEAF_DAYS });
+    openLeaf(dir, { name, spec, authority, clock });
   const apiServer = await leaf("apiserver", {
     subject: { commonName: "kube-apiserver", organization: "" },
     names: [...new Set([...SERVER_NAMES, ...names])],
@@ -126,7 +132,7 @@ export function openFrontProxy(dir: string, { clock }: Pick<PkiOptions, "clock">
     names: [],
     addresses: [],
   };
-  const client = openLeaf(dir, { name: "client", spec, authority, clock, days: LEAF_DAYS });
+  const client = openLeaf(dir, { name: "client", spec, authority, clock });
   return { ca: authority.pem, client };
 }
 
@@ -155,10 +161,8 @@ function isSpecificAddress(address: string): boolean {
   return address !== "0.0.0.0" && address !== "::";
 }
 
-interface LeafSpec {
+export interface LeafSpec extends Pick<CertificateContent, "names" | "addresses" | "usages"> {
   readonly subject: Subject;
-  readonly names: readonly string[];
-  readonly addresses: readonly string[];
 }
 
 interface LeafRequest {
@@ -166,14 +170,23 @@ interface LeafRequest {
   readonly spec: LeafSpec;
   readonly authority: Authority;
   readonly clock: Clock;
-  /** Validity period in days. */
-  readonly days: number;
+  /** Validity period in days. Default: a year. */
+  readonly days?: number;
+  /** Whether to replace a certificate that is still current. */
+  readonly isRenewed?: boolean;
 }
 
-function openLeaf(dir: string, { name, spec, authority, clock, days }: LeafRequest): KeyPair {
+/** Returns the pair `name` of the folder. Creates it if it is missing or about to expire. */
+export function openLeaf(dir: string, request: LeafRequest): KeyPair {
+  const { name, spec, authority, clock, days = LEAF_DAYS, isRenewed = false } = request;
   const known = readPair(dir, name);
   const before = known && readCertificate(dir, name, known);
-  if (before && isCurrent(before, { spec, authority, clock }) && isMatchingPair(known))
+  if (
+    before &&
+    !isRenewed &&
+    isCurrent(before, { spec, authority, clock }) &&
+    isMatchingPair(known)
+  )
     return known;
   const { publicKey, privateKey } = generateKeys();
   const cert = writeCertificate(

@@ -4,6 +4,7 @@ import { environmentName, FLAG_GROUPS, STORE_FLAGS } from "./flag-table.ts";
 export function storeHelp(): string {
   const lines = [
     "Usage: sagong store [flags]",
+    "       sagong store setup HOST...",
     "       sagong store gateway start [flags]",
     "",
     "  Start one member of the store: an etcd v3 server with etcd's flags and variables.",

@@ -10,13 +10,14 @@ import type { StoreClient } from "./store-client.ts";
 export interface ConnectStoreOptions {
   /**
    * Client URLs of the members: `http://127.0.0.1:2379` or `127.0.0.1:2379`. If one cannot be
-   * reached, the next is used. Default: the variable `SAGONG_ENDPOINTS`, which `sagong chaos`
-   * sets, or else `http://127.0.0.1:2379`.
+   * reached, the next is used. Default: the variable `SAGONG_ENDPOINTS`, which `sagong chaos` and
+   * the `env` files of stores set, or else `http://127.0.0.1:2379`.
    */
   readonly endpoints?: string | readonly string[] | undefined;
   /**
    * Certificates for `https://` endpoints, each as PEM text or as a file path. The files of `cert`
-   * and `key` are read again for each connection, so that renewed certificates are used.
+   * and `key` are read again for each connection, so that renewed certificates are used. Default
+   * for the endpoints of `SAGONG_ENDPOINTS`: `ETCDCTL_CACERT`, `ETCDCTL_CERT` and `ETCDCTL_KEY`.
    */
   readonly tls?:
     | { readonly ca?: string; readonly cert?: string; readonly key?: string }
@@ -43,7 +44,8 @@ const PATIENCE = { connectMs: 3_000, silenceMs: 5_500, answerMs: 2_000 };
 export function connectStore(options: ConnectStoreOptions = {}): StoreClient {
   checkOptions("connectStore()", options, OPTIONS);
   const { env } = callerGlobal().process;
-  const { endpoints = env["SAGONG_ENDPOINTS"] || DEFAULT_ENDPOINT, tls, user } = options;
+  const { endpoints = env["SAGONG_ENDPOINTS"] || DEFAULT_ENDPOINT, user } = options;
+  const { tls = options.endpoints === undefined ? tlsOfEnvironment(env) : undefined } = options;
   if (tls) checkOptions("connectStore(): tls", tls, TLS_OPTIONS);
   const list = typeof endpoints === "string" ? endpoints.split(",") : endpoints;
   const clock = realClock();
@@ -58,6 +60,14 @@ export function connectStore(options: ConnectStoreOptions = {}): StoreClient {
     { clock },
   );
   return createStoreClient(client, clock, seededRandom(randomSeed()));
+}
+
+function tlsOfEnvironment(
+  env: Readonly<Record<string, string | undefined>>,
+): Certificates | undefined {
+  if (!env["SAGONG_ENDPOINTS"]?.startsWith("https://")) return undefined;
+  const { ETCDCTL_CACERT: ca, ETCDCTL_CERT: cert, ETCDCTL_KEY: key } = env;
+  return { ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) };
 }
 
 function urlOf(text: string, scheme: string): string {

@@ -1,4 +1,5 @@
 export {
+  type CertificateContent,
   encodeName,
   type Issuer,
   keyIdentifier,
