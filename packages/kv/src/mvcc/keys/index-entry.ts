@@ -32,6 +32,8 @@ export interface EntryCursor {
    * it belongs to the key.
    */
   seekAfter(key: string, upTo: Revision): IndexEntry | undefined;
+  /** Moves from the first entry of `key` to the next key. Returns the key's last entry up to a revision. */
+  passKey(key: string, upTo: Revision): IndexEntry | undefined;
 }
 
 /** All changes of a period. The periods of the sources do not overlap. */

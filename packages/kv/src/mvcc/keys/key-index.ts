@@ -10,10 +10,10 @@
  */
 import type { IndexFiles } from "../backend.ts";
 import { isSingleKey, type KeyRange } from "../key-range.ts";
-import { AFTER_ALL, BEFORE_ALL, compareRevisions, endOf, type Revision } from "../revision.ts";
+import { AFTER_ALL, BEFORE_ALL, endOf, type Revision } from "../revision.ts";
 import type { StoreLimits } from "../store-limits.ts";
 import { CursorQueue } from "./cursor-queue.ts";
-import type { EntryCursor, EntrySource, IndexEntry, KeyTotals } from "./index-entry.ts";
+import type { EntrySource, IndexEntry, KeyTotals } from "./index-entry.ts";
 import { hashOfText } from "./key-hash.ts";
 import { RecentKeys } from "./recent-keys.ts";
 import { RunSet } from "./run-set.ts";
@@ -21,8 +21,6 @@ import { RunSet } from "./run-set.ts";
 /** Gets a key and its last change, which is undefined if the key came later. Returns true to stop. */
 export type KeyVisitor = (key: string, entry: IndexEntry | undefined) => boolean | void;
 
-/** A cursor skips the rest of a longer history by a search. */
-const STEPPED_ENTRIES_MAX = 32;
 /** A checkpoint is also due if the recent keys are this long together. */
 const RECENT_KEY_BYTES_MAX = 2 * 1024 * 1024;
 
@@ -156,7 +154,7 @@ export class KeyIndex {
       let found: IndexEntry | undefined;
       // The cursors of one key come in the order of their periods.
       for (let cursor = queue.first; cursor?.entry?.key === key; cursor = queue.first) {
-        found = passKey(cursor, key, upTo) ?? found;
+        found = cursor.passKey(key, upTo) ?? found;
         queue.reorder();
       }
       if (visit(key, found) === true) return;
@@ -178,19 +176,4 @@ export class KeyIndex {
   #sources(): readonly EntrySource[] {
     return [...this.runSet.runs, this.#recent];
   }
-}
-
-/** Moves the cursor past a key. Returns the key's last entry up to a revision. */
-function passKey(cursor: EntryCursor, key: string, upTo: Revision): IndexEntry | undefined {
-  let found: IndexEntry | undefined;
-  for (let steps = 0; cursor.entry?.key === key; steps++) {
-    if (steps === STEPPED_ENTRIES_MAX) {
-      found = cursor.seekAfter(key, upTo);
-      cursor.seekAfter(key, AFTER_ALL);
-      break;
-    }
-    if (compareRevisions(cursor.entry, upTo) <= 0) found = cursor.entry;
-    cursor.next();
-  }
-  return found;
 }

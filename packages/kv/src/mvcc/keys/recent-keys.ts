@@ -125,6 +125,13 @@ class RecentCursor implements EntryCursor {
     return count === 0 ? undefined : history?.[count - 1];
   }
 
+  passKey(_key: string, upTo: Revision): IndexEntry | undefined {
+    const history = this.#sorted[this.#keyAt] as History; // The cursor is at a key.
+    this.#moveTo(this.#keyAt + 1, 0);
+    const count = countUpTo(history, upTo);
+    return count === 0 ? undefined : history[count - 1];
+  }
+
   #moveTo(keyAt: number, entryAt: number): void {
     const isAfterKey = entryAt === this.#sorted[keyAt]?.length;
     this.#keyAt = isAfterKey ? keyAt + 1 : keyAt;

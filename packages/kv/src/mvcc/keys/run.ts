@@ -2,7 +2,7 @@
 import { assertDefined } from "@sagong/base";
 import type { IndexRun } from "../../gen/store.ts";
 import type { KeyRange } from "../key-range.ts";
-import { BEFORE_ALL, type Revision } from "../revision.ts";
+import { AFTER_ALL, BEFORE_ALL, compareRevisions, type Revision } from "../revision.ts";
 import { type Branch, type PagePointer, toPagePointer } from "./branch.ts";
 import type { EntryCursor, EntrySource, IndexEntry, KeyTotals } from "./index-entry.ts";
 import { mayContain } from "./key-filter.ts";
@@ -94,6 +94,9 @@ export class Run implements EntrySource {
   }
 }
 
+/** A cursor skips the rest of a longer history by a search. */
+const STEPPED_ENTRIES_MAX = 32;
+
 class RunCursor implements EntryCursor {
   readonly #run: Run;
   readonly #reader = new LeafReader();
@@ -115,6 +118,20 @@ class RunCursor implements EntryCursor {
 
   next(): void {
     this.entry = this.#reader.readNext() ?? this.#firstOfNextLeaf();
+  }
+
+  passKey(key: string, upTo: Revision): IndexEntry | undefined {
+    let found: IndexEntry | undefined;
+    for (let steps = 0; this.entry?.key === key; steps++) {
+      if (steps === STEPPED_ENTRIES_MAX) {
+        found = this.seekAfter(key, upTo);
+        this.seekAfter(key, AFTER_ALL);
+        break;
+      }
+      if (compareRevisions(this.entry, upTo) <= 0) found = this.entry;
+      this.next();
+    }
+    return found;
   }
 
   #firstOfNextLeaf(): IndexEntry | undefined {
