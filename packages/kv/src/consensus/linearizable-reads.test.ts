@@ -28,7 +28,7 @@ function setup(appliedIndex = 10, lastSliceMs = () => -Infinity) {
     clock,
     timeoutMs: 7_000,
     lastSliceMs,
-    afterCurrent: queueMicrotask,
+    defer: queueMicrotask,
   });
   const leaderChanges = (leaderId: bigint): void => {
     for (const listener of listeners) {

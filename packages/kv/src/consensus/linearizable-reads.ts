@@ -26,8 +26,8 @@ interface LinearizableReadsOptions {
   readonly timeoutMs: number;
   /** Returns the time at which the state machine last made progress. A confirmed read waits while it does. */
   readonly lastSliceMs?: () => number;
-  /** Runs a callback after the work of the current turn of the event loop. */
-  readonly afterCurrent: (callback: () => void) => void;
+  /** Runs a callback after the event loop has read all sockets that are ready. */
+  readonly defer: (callback: () => void) => void;
 }
 
 /** A waiting read. Either `readable` or `refused` is called, once and synchronously. No method may throw. */
@@ -71,9 +71,9 @@ export class LinearizableReads {
     }
     this.#nextReaders.push(reader);
     if (this.#round || this.#isBeginning) return;
-    // All reads of the same turn of the event loop join the same round.
+    // A single member ends a round at once. Without this wait, each connection would get its own.
     this.#isBeginning = true;
-    this.#options.afterCurrent(this.#begin);
+    this.#options.defer(this.#begin);
   }
 
   /**

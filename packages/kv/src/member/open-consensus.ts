@@ -43,7 +43,7 @@ export function openConsensus(context: MemberContext, header: HeaderFactory): Co
     clock,
     timeoutMs,
     lastSliceMs,
-    afterCurrent,
+    defer: context.defer,
   });
   const startup = new StartupGate({
     ...context,
