@@ -38,6 +38,8 @@ import { UnaryCall } from "./unary-call.ts";
 
 /** The content of a keepalive PING has no meaning. */
 const KEEPALIVE_PING: Uint8Array = new Uint8Array(8);
+/** Shared, because each waiter of a lock cancels a watch, and a stack trace costs more than the call. */
+const CANCELLED = new RpcError(StatusCode.cancelled, "the client cancelled the call");
 
 export interface ServerSocketOptions {
   readonly methods: ReadonlyMap<string, MethodEntry>;
@@ -226,10 +228,8 @@ export class ServerSocket implements CallHost, WatchedConnection {
       }
       case "trailers":
         return this.#users.get(event.streamId)?.onEnd();
-      case "reset": {
-        const error = new RpcError(StatusCode.cancelled, "the client cancelled the call");
-        return this.#users.get(event.streamId)?.onCancel(error);
-      }
+      case "reset":
+        return this.#users.get(event.streamId)?.onCancel(CANCELLED);
       case "writable":
         return this.#users.get(event.streamId)?.onWritable();
       case "probe":
