@@ -280,10 +280,11 @@ class SimulationRun {
     for (const violation of await this.#world.settle(late, 3 * FINISH_MS))
       this.#recordViolation(violation);
     if (!this.#recordViolation(await liveness.awaitEqualState())) return;
-    // A member that is still waiting for its data has none, and reports that.
-    const members = this.#cluster.members.filter(
-      (member) => !injector.wasEmptied(member) || liveness.members.includes(member),
-    );
+    const members = this.#cluster.members
+      // A member that is still waiting for its data has none, and reports that.
+      .filter((member) => !injector.wasEmptied(member) || liveness.members.includes(member))
+      // A damaged member may be in the middle of a start that it is going to refuse.
+      .filter((member) => member.isServing || !isDamaged(member));
     this.#finalStates = await this.#world.settle(finalStatesOf(members), FINISH_MS);
   }
 
