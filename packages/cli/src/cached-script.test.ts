@@ -67,3 +67,13 @@ it("cacheFolder() returns only a folder of the user", () => {
   expect(cacheFolder(folder, folder, uid + 1)).toBeUndefined();
   expect(cacheFolder(folder, join(folder, "missing"), uid + 1)).toBeUndefined();
 });
+
+it("lets a script import a module, also when it comes from the cache", async () => {
+  const { file, cache } = setUp();
+  writeFileSync(file, `exports.load = () => importModule("./short-command.ts");`);
+  for (let run = 0; run < 2; run++) {
+    const script = loadCachedScript<{ load: () => Promise<object> }>(file, cache);
+    expect(await script.exports.load()).toHaveProperty("findShortCommand");
+    script.saveCache();
+  }
+});

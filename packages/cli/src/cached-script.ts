@@ -24,7 +24,7 @@ export interface CachedScript<Exports> {
   readonly saveCache: () => void;
 }
 
-/** The script may require only Node's own modules. */
+/** The script may require only Node's own modules. It has `importModule()` in place of `import()`. */
 export function loadCachedScript<Exports>(
   file: string,
   cacheFile: string | undefined,
@@ -36,10 +36,10 @@ export function loadCachedScript<Exports>(
     STAMP_BYTES,
   );
   const cachedData = cacheFile === undefined ? undefined : readCache(cacheFile, stamp);
-  const source = `(function (exports, require, __filename) {${readFileSync(file, "utf8")}\n})`;
+  const source = `(function (exports, require, __filename, importModule) {${readFileSync(file, "utf8")}\n})`;
   const script = new Script(source, { filename: file, ...(cachedData && { cachedData }) });
   const exports: Exports = Object.create(null);
-  script.runInThisContext()(exports, requireLazily, file);
+  script.runInThisContext()(exports, requireLazily, file, (path: string) => import(path));
   const saveCache = (): void => {
     if (cacheFile === undefined || script.cachedDataRejected === false) return;
     writeCache(cacheFile, () => Buffer.concat([Buffer.from(stamp), script.createCachedData()]));

@@ -11,9 +11,9 @@ import { addPutCommand } from "./kv/commands/put.ts";
 import { addSnapshotSave } from "./kv/commands/snapshot-save.ts";
 import { addTxnCommand } from "./kv/commands/txn.ts";
 import { type AddCommands, runKv } from "./kv/run-kv.ts";
-import type { ShortCommand } from "./short-command.ts";
+import type { ShortKvCommand } from "./short-command.ts";
 
-const COMMANDS: Readonly<Record<ShortCommand, AddCommands>> = {
+const COMMANDS: Readonly<Record<ShortKvCommand, AddCommands>> = {
   get: addGetCommand,
   put: addPutCommand,
   del: addDelCommand,
@@ -23,7 +23,7 @@ const COMMANDS: Readonly<Record<ShortCommand, AddCommands>> = {
 };
 
 /** `args` are the words after `kv`. */
-export async function main(name: ShortCommand, args: readonly string[]): Promise<void> {
+export async function main(name: ShortKvCommand, args: readonly string[]): Promise<void> {
   const { runCommand, closeInput } = connectProcess();
   const activity = waitingTitle("kv", args, false);
   await runCommand((words, io) => runKv(words, io, COMMANDS[name]), args, activity);

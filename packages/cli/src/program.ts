@@ -4,8 +4,11 @@ import { heapFlags } from "@sagong/base";
 import { cacheFolder, loadCachedScript } from "./cached-script.ts";
 import { moveCommandToFront } from "./commands/command-first.ts";
 import { useCompileCache } from "./compile-cache.ts";
-import type * as KvMain from "./kv-main.ts";
 import { findShortCommand } from "./short-command.ts";
+
+interface ScriptMain {
+  main(name: string, args: readonly string[]): Promise<void>;
+}
 
 // Static pods and operators start a program named `etcd`. Node.js keeps a link's name in `argv`.
 if (parse(process.argv[1] ?? "").name === "etcd") process.argv.splice(2, 0, "store");
@@ -23,9 +26,9 @@ if (short === undefined) {
   await import("./main.ts");
 } else {
   const folder = cacheFolder(codeDir, process.env["HOME"], process.geteuid?.());
-  const cacheFile = folder && join(folder, `kv-${short}`);
-  const script = loadCachedScript<typeof KvMain>(join(codeDir, "kv.cjs"), cacheFile);
-  await script.exports.main(short, words.slice(1));
+  const cacheFile = folder && join(folder, `${short.script}-${short.name}`);
+  const script = loadCachedScript<ScriptMain>(join(codeDir, `${short.script}.cjs`), cacheFile);
+  await script.exports.main(short.name, words.slice(1));
   // A failed command has not called all functions of a successful one.
   if (process.exitCode === 0) script.saveCache();
 }

@@ -21,6 +21,10 @@ const LIBRARY_ENTRIES = {
 };
 const ENTRIES = { ...LIBRARY_ENTRIES, main: "packages/cli/src/main.ts" };
 
+/** The imports on demand that a script may share with the other commands. */
+const SCRIPT_LIBRARIES = new Set(["ws", "tinyglobby", "./socks-client.ts"]);
+
+const APPS_IMPORT = /const (\{[\w, ]+\}) = await import\(("@sagong\/apps\/\w+")\);/g;
 const BUILTIN_IMPORT = /^import (\{[\w, ]+\}) from ("node:\w+");$/gm;
 
 /** Matches the files of the page that `sagong chaos` writes. */
@@ -94,17 +98,19 @@ export async function bundlePrograms({ root, folder, external, isQuick = false }
     ...(isQuick ? { minify: false } : { codeSplitting: await planFiles(bundle, options) }),
   });
   await bundle.close();
-  await bundleStart(common, folder);
-  return output.flatMap((part) => (part.type === "chunk" ? part.moduleIds : []));
+  const chunks = output.filter((part) => part.type === "chunk");
+  await bundleStart(common, folder, chunks);
+  return chunks.flatMap(({ moduleIds }) => moduleIds);
 }
 
 /**
- * Writes the two files that are all that `sagong kv get` loads. They share no chunks, because each
+ * Writes program.js and the scripts of the short commands. They share no chunks, because each
  * further module costs a millisecond.
  * @param {import("rolldown").InputOptions} options
  * @param {string} folder
+ * @param {readonly import("rolldown").OutputChunk[]} chunks
  */
-async function bundleStart(options, folder) {
+async function bundleStart(options, folder, chunks) {
   /** @type {import("rolldown").OutputOptions} */
   const output = { charset: "ascii", comments: { legal: true, annotation: false, jsdoc: false } };
   await build([
@@ -123,36 +129,63 @@ async function bundleStart(options, folder) {
       ],
       output: { ...output, file: `${folder}/program.js`, paths: { "./main.ts": "./main.js" } },
     },
-    {
+    ...["kv", "objects"].map((name) => ({
       ...options,
-      input: "packages/cli/src/kv-main.ts",
-      // The script cannot import. Without this plugin, unused imports on demand keep their modules.
-      plugins: [
-        {
-          name: "no-imports",
-          resolveDynamicImport: (id) => ({ id, external: true }),
-          renderChunk(code) {
-            const [lacking] =
-              /\bimport\(|\bperformance\.(?!now|timeOrigin)|\brequire\("(?!node:|url")/.exec(
-                code,
-              ) ?? [];
-            if (lacking) this.error(`kv.cjs cannot use ${lacking}`);
-            // Commander would spend a millisecond on this class, and our flags are ASCII.
-            return code.replace(String.raw`/\p{ID_Continue}\.\.\.`, String.raw`/\w\.\.\.`);
-          },
-        },
-      ],
+      input: `packages/cli/src/${name}-main.ts`,
+      experimental: { resolveNewUrlToAsset: true },
+      makeAbsoluteExternalsRelative: false,
+      plugins: [scriptPlugin(chunks)],
       output: {
         ...output,
-        file: `${folder}/kv.cjs`,
-        format: "cjs",
+        dir: folder,
+        entryFileNames: `${name}.cjs`,
+        assetFileNames: "[name][extname]",
+        format: /** @type {const} */ ("cjs"),
+        codeSplitting: false,
         strict: true,
         // The global loads ten modules.
         intro:
           "const performance = { now: () => process.uptime() * 1000, timeOrigin: Date.now() - process.uptime() * 1000 };",
       },
-    },
+    })),
   ]);
+}
+
+/**
+ * Makes a script for cached-script.ts. It loads its rarely needed libraries from the chunks.
+ * It has its own copy of what a session loads on demand, because both share classes of errors.
+ * @param {readonly import("rolldown").OutputChunk[]} chunks
+ * @returns {import("rolldown").Plugin}
+ */
+function scriptPlugin(chunks) {
+  return {
+    name: "script",
+    transform: {
+      filter: { id: /[\\/]session\.ts$/ },
+      handler(code) {
+        const imports = [...code.matchAll(APPS_IMPORT)].map(
+          ([, names, source]) => `import ${names} from ${source};\n`,
+        );
+        return code.replaceAll(APPS_IMPORT, "") + imports.join("");
+      },
+    },
+    async resolveDynamicImport(source, importer) {
+      const library = SCRIPT_LIBRARIES.has(source) && (await this.resolve(source, importer));
+      const chunk = library && chunks.find(({ facadeModuleId }) => facadeModuleId === library.id);
+      // If it were not external, even an unused import would keep its modules.
+      return { id: chunk ? `./${chunk.fileName}` : source, external: true };
+    },
+    renderChunk(code, { fileName }) {
+      const script = code.replaceAll('import("./chunks/', 'importModule("./chunks/');
+      const [lacking] =
+        /\bimport\(.*|\bperformance\.(?!now|timeOrigin)|\brequire\("(?!node:|url"|process"|buffer").*/.exec(
+          script,
+        ) ?? [];
+      if (lacking) this.error(`${fileName} cannot use ${lacking}`);
+      // Commander would spend a millisecond on this class, and our flags are ASCII.
+      return script.replace(String.raw`/\p{ID_Continue}\.\.\.`, String.raw`/\w\.\.\.`);
+    },
+  };
 }
 
 /**

@@ -5,7 +5,7 @@
  */
 import { sortFields, withExactStrings } from "@sagong/api/codec";
 import { escapeLine, isRecord } from "@sagong/base";
-import { Document, isScalar, parse, Scalar, type ToStringOptions, visit } from "yaml";
+import { Document, isScalar, Scalar, Schema, type ToStringOptions, visit } from "yaml";
 
 /** YAML with a final newline. */
 export function yamlText(value: unknown): string {
@@ -67,8 +67,8 @@ function documentOf(value: unknown): Document {
   return document;
 }
 
-/** Maximum length of a number, boolean or time in YAML. */
-const MAX_MISREAD = 40;
+/** The plain texts that are no strings in YAML 1.1: null, booleans, numbers, times, and `<<`. */
+const YAML_1_1_FORMS = new Schema({ schema: "yaml-1.1" }).tags.flatMap(({ test }) => test ?? []);
 
 /** Matches numbers as Go parses them. Kubernetes' parser removes all underscores first. */
 const GO_NUMBER =
@@ -76,16 +76,8 @@ const GO_NUMBER =
 
 /** Whether YAML 1.1, which Kubernetes' tools use, would read the plain text as another type: yes, 010, 1:30. */
 function needsQuotes(text: string): boolean {
-  if (text === "" || text === "<<") return true; // `<<` is a merge key.
   if (/^[-+.\d]/.test(text) && GO_NUMBER.test(text.replaceAll("_", ""))) return true;
-  if (text.length > MAX_MISREAD || !/^[-+.~\d=<eEnNyYtTfFoO]/.test(text)) return false;
-  try {
-    const read: unknown = parse(text, { version: "1.1", logLevel: "silent" });
-    // Texts that look like a list or a map are quoted anyway.
-    return typeof read !== "string" && (typeof read !== "object" || read instanceof Date || !read);
-  } catch {
-    return false; // Not valid YAML: the printer quotes it by itself.
-  }
+  return YAML_1_1_FORMS.some((form) => form.test(text));
 }
 
 /** Removes managedFields, which users do not read. */
