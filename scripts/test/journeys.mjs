@@ -12,6 +12,7 @@ export const JOURNEYS = [
   "test/deploy/projects.test.ts",
   "test/kubernetes/scenarios.test.ts",
   "test/package/host-projects.test.ts",
+  "test/deploy/store-servers.test.ts",
   "test/machines/control-plane.test.ts",
   "test/console/oncall.test.ts",
   "test/machines/upgrade-machines.test.ts",

@@ -7,13 +7,12 @@ import { findTool } from "../support/tools.ts";
 import { retryUntil } from "../support/until.ts";
 
 const PAGES = [
-  ["store/operating", "operate/backups", "store/recovery"],
-  ["store/security"],
+  ["reference/store/members", "operate/backups", "store/recovery"],
   ["store/from-etcd", "reference/store/migration"],
 ];
 const STEP_LIMIT_MS = 120_000;
 const PAGE_LIMIT_MS = 600_000;
-const hasTools = (["etcd", "etcdctl", "openssl"] as const).every((tool) => findTool(tool));
+const hasTools = (["etcd", "etcdctl"] as const).every((tool) => findTool(tool));
 
 describe.skipIf(!hasTools)("pages for operators", () => {
   let shell: PageShell;

@@ -29,6 +29,7 @@ export {
   readMachineRecord,
   readRecord,
   recordedSimulatedNodes,
+  isStoreOnlyFolder,
   readNodeCount,
   recordedMembers,
   recordedNetwork,
@@ -119,6 +120,7 @@ export { chooseNetwork, needsUserNamespace } from "./run/pod-networks.ts";
 export { Progress } from "./run/progress.ts";
 export { forwardDatagrams, type Relay } from "./run/rootless/relay.ts";
 export { MACHINE_SOCKETS } from "./run/rootless/sockets.ts";
+export { runStoreProcesses } from "./run/run-store-processes.ts";
 export { runProcesses } from "./run/run-processes.ts";
 export type { ClusterDependencies, RunningCluster } from "./run/running-cluster.ts";
 export { type ClusterFlags, ignoredFlagsWarning } from "./run/running-flags.ts";

@@ -9,6 +9,7 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { shellQuoted } from "@sagong/base";
 import { removeTreeSync } from "@sagong/base/real";
 import { freePorts } from "@sagong/base/testing";
 import { repositoryRoot } from "../../support/repository-root.ts";
@@ -18,6 +19,11 @@ export interface PageStep {
   readonly code: string;
   /** Expected output; undefined if the page shows none. The command must then succeed. */
   readonly shown: string | undefined;
+}
+
+interface ShellOptions {
+  readonly prefix?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 const STEP = /^```sh\n([\s\S]*?)^```$(?:\n\n^```text\n([\s\S]*?)^```$)?/gm;
@@ -33,6 +39,10 @@ export async function readPages(names: readonly string[]): Promise<readonly Page
   const free = await freePorts(named.length);
   const own = new Map(named.map((port, i) => [port, String(free[i])]));
   const page = text.replaceAll(PORT, (port) => own.get(port) ?? port);
+  return stepsOf(page);
+}
+
+export function stepsOf(page: string): readonly PageStep[] {
   return [...page.matchAll(STEP)].map(([, code = "", shown]) => ({ code, shown }));
 }
 
@@ -41,14 +51,18 @@ export class PageShell {
   readonly #shell: ChildProcessWithoutNullStreams;
   #output = "";
 
-  constructor() {
+  /** `prefix` runs the shell on another machine. */
+  constructor({ prefix = [], env: given = {} }: ShellOptions = {}) {
     const [bin, work] = [join(this.#root, "bin"), join(this.#root, "work")];
     mkdirSync(bin);
     mkdirSync(work);
     symlinkSync(join(repositoryRoot(), "packages/cli/bin/sagong.mjs"), join(bin, "sagong"));
-    const env = { ...process.env, HOME: work, PATH: `${bin}:${process.env["PATH"]}` };
+    const outer = { ...process.env, ...given };
+    const env = { ...outer, HOME: work, PATH: `${bin}:${outer["PATH"]}` };
+    const [program, ...args] = [...prefix, "sh"];
     // A separate process group, which contains everything that the page starts.
-    this.#shell = spawn("sh", [], { cwd: work, env, detached: true });
+    this.#shell = spawn(program, args, { env, detached: true });
+    this.#shell.stdin.write(`cd ${shellQuoted(work)} || exit\n`);
     this.#shell.stdout.on("data", (chunk: Buffer) => {
       this.#output += chunk.toString("utf8");
     });
@@ -56,12 +70,12 @@ export class PageShell {
 
   /** Runs the step. Resolves with `shown` if the output matches the page, else with the real output. */
   async runStep({ code, shown }: PageStep): Promise<string | undefined> {
-    const { screen, exitCode } = await this.#runInShell(code);
+    const { screen, exitCode } = await this.run(code);
     const isAsShown = shown === undefined ? exitCode === 0 : isAsExpected(screen, shown.trimEnd());
     return isAsShown ? shown : screen;
   }
 
-  async #runInShell(code: string): Promise<{ readonly screen: string; readonly exitCode: number }> {
+  async run(code: string): Promise<{ readonly screen: string; readonly exitCode: number }> {
     this.#output = "";
     this.#shell.stdin.write(`{ ${code}\n} 2>&1 </dev/null\necho "${END} $?"\n`);
     for (;;) {

@@ -30,6 +30,8 @@ export interface StartSummary {
   readonly missing: readonly string[];
 }
 
+const HOW_TO_STOP = "Ctrl-C stops everything; the same command starts it again with all its data.";
+
 export function startSummary(
   layout: ClusterLayout,
   { seconds, isSingle, address, missing }: StartSummary,
@@ -58,7 +60,28 @@ ${strong("Try:")}
 To open the web console${address === undefined ? "" : " in a second browser"}:
   ${command(rewriteCommandHints("sagong console", env))}
 
-Ctrl-C stops everything; the same command starts it again with all its data.
+${HOW_TO_STOP}
+`;
+}
+
+/** The summary of `--store-only`. */
+export function storeSummary(
+  { members, logDir, dataDir }: ClusterLayout,
+  seconds: number,
+  { env, style = PLAIN }: Pick<Io, "env" | "style">,
+): string {
+  const { command, dim, good, strong } = style;
+  return `
+${strong(good("The store is ready"))} after ${seconds.toFixed(1)} s. Every program on this machine can use it.
+
+  ${dim("endpoints")}  ${members.map(({ clientUrl }) => clientUrl).join(",")}
+  ${dim("logs")}       ${logDir}
+
+${strong("Try:")}
+  ${command(sourceCommand(dataDir))}
+  ${command(rewriteCommandHints("sagong kv put greeting hello", env))}
+
+${HOW_TO_STOP}
 `;
 }
 

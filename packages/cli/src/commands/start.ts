@@ -22,6 +22,7 @@ import {
   findStoppingProcess,
   hasRun,
   isRunning,
+  isStoreOnlyFolder,
   lastPortOffset,
   machineAddress,
   needsUserNamespace,
@@ -38,6 +39,7 @@ import {
   startClusterFirewall,
   requireImages,
   runProcesses,
+  runStoreProcesses,
   startDetached,
   waitForExistingCluster,
   waitForRelease,
@@ -74,7 +76,7 @@ import {
 } from "../daemon/simulated-nodes-flags.ts";
 import { addContainerFlags } from "../in-container/container-flags.ts";
 import { restoreNewCluster, withoutRestoreFlag } from "./restore-new-cluster.ts";
-import { startSummary } from "./start-summary.ts";
+import { startSummary, storeSummary } from "./start-summary.ts";
 
 interface Flags
   extends
@@ -104,6 +106,7 @@ interface Flags
   readonly apiserverArg?: readonly string[];
   readonly detach: boolean;
   readonly single: boolean;
+  readonly storeOnly?: true;
   readonly experimentalTransport: Transport;
 }
 
@@ -115,6 +118,8 @@ Examples:
       the same in one process: quicker, less memory
   sagong start --detach
       in the background, until sagong stop
+  sagong start --store-only
+      three store members, without Kubernetes
   sagong start --in docker
       in a container, for example on macOS
   sagong start --members 1 --nodes 3
@@ -128,6 +133,15 @@ Examples:
 /** Store members of a new cluster. */
 const MEMBERS = 3;
 
+/** The flags that mean something without Kubernetes. */
+const STORE_FLAGS = [
+  "--store-only",
+  "--members",
+  "--port-offset",
+  "--refill-members",
+  "--experimental-transport",
+];
+
 const ADDRESS_NEEDS_POD_NETWORK =
   "--advertise-address: other machines would not reach the pods of a cluster on this machine's own network; start one with --network=pods and a --data-dir of its own";
 
@@ -135,7 +149,8 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
   const program = declareFlags(io);
   const exit =
     parseArguments(program, args) ??
-    (await applyKeptFlags(program, resolve(program.opts<Flags>().dataDir), io));
+    (await applyKeptFlags(program, resolve(program.opts<Flags>().dataDir), io)) ??
+    applyStoreOnly(program, io);
   if (exit !== undefined) return exit;
   const { experimentalTransport: transport, ...rest } = program.opts<Flags>();
   const apiServerArgs = rest.apiserverArg ?? [];
@@ -152,6 +167,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     detach,
     restoreFrom,
     single: isSingle,
+    storeOnly: isStoreOnly,
     ...others
   } = rest;
   const dataDir = resolve(rest.dataDir);
@@ -159,6 +175,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
   const portOffset = rest.portOffset ?? lastPortOffset(dataDir);
   const options: ClusterOptions = {
     ...others,
+    isStoreOnly,
     portOffset,
     apiServerArgs,
     members,
@@ -189,7 +206,9 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     isSingle,
     isInContainer: rest.in !== undefined,
   };
-  return runForegroundCommand({ command: "start", dataDir, start: wanted }, io, async () => {
+  // The doctor's findings are about pods and the control plane.
+  const command = { command: "start", dataDir, ...(isStoreOnly ? {} : { start: wanted }) };
+  return runForegroundCommand(command, io, async () => {
     const container = chooseContainer(rest, dataDir);
     if (container) {
       const { startInContainer } = await import("../in-container/start-in-container.ts");
@@ -199,14 +218,17 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
       );
     }
     checkLimits({ isSingle, members });
-    const choose = () => chooseNetwork({ ...options, network: networkKind, isSingle });
+    const choose = (): ReturnType<typeof chooseNetwork> =>
+      isStoreOnly
+        ? { kind: "host", isChosen: false }
+        : chooseNetwork({ ...options, network: networkKind, isSingle });
     if (restoreFrom !== undefined) {
       const { kind, isChosen } = choose();
       const claim = { ...options, networkKind: kind, isNetworkChosen: isChosen };
       await restoreNewCluster(restoreFrom, claim, io);
     }
     const formerNodes = readNodeCount(dataDir);
-    const chosenNodes = chooseNodes(rest.nodes ?? formerNodes, simulatedNodes);
+    const chosenNodes = chooseNodes(isStoreOnly ? 0 : (rest.nodes ?? formerNodes), simulatedNodes);
     if (formerNodes !== undefined && formerNodes > (chosenNodes.nodes ?? 0))
       progress.say(
         `This start omits a node. Its pods and volumes are unavailable until you start with --nodes ${formerNodes}.`,
@@ -226,7 +248,9 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     if (detach && isRunning(dataDir)) {
       const given = clusterFlags(program, true);
       const required = Object.fromEntries(
-        Object.entries(given).filter(([flag]) => isKeptFlag(program, flag)),
+        Object.entries(given).filter(
+          ([flag]) => flag === "--store-only" || isKeptFlag(program, flag),
+        ),
       );
       return waitForExistingCluster({ dataDir, given, required }, context);
     }
@@ -251,10 +275,12 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     let releaseAddresses: (() => void) | undefined;
     try {
       await writeKeptFlags(dataDir, rest.kept);
-      releaseAddresses = await claimAddresses(dataDir, portOffset);
+      if (!isStoreOnly) releaseAddresses = await claimAddresses(dataDir, portOffset);
       const start = isSingle
         ? (await import("@sagong/orchestrator/single")).runSingle
-        : runProcesses;
+        : isStoreOnly
+          ? runStoreProcesses
+          : runProcesses;
       const runAt = async (
         advertiseAddress: string | undefined,
         { awaitRestart, sinceMs }: RunTiming,
@@ -271,6 +297,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
         });
         const layout = await applyPublicPorts(planned, rest.publicPorts);
         const summary = async (seconds: number): Promise<string> => {
+          if (isStoreOnly) return storeSummary(layout, seconds, io);
           console ??= await offerConsole(layout, portOffset, context);
           const address = console?.address;
           return startSummary(layout, { seconds, isSingle, address, missing: missing() }, io);
@@ -304,6 +331,22 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
   });
 }
 
+/** Keeps `--store-only` from earlier starts. Returns an exit code if another flag needs Kubernetes. */
+function applyStoreOnly(program: Program, io: Io): number | undefined {
+  const { dataDir, storeOnly } = program.opts<Flags>();
+  if (!storeOnly && !isStoreOnlyFolder(resolve(dataDir))) return undefined;
+  if (!storeOnly) program.setOptionValueWithSource("storeOnly", true, "config");
+  const others = Object.keys(clusterFlags(program, true)).filter(
+    (flag) => !STORE_FLAGS.includes(flag),
+  );
+  if (others.length === 0) return undefined;
+  printError(
+    io,
+    `sagong start: the store in ${dataDir} runs without Kubernetes (--store-only), and cannot use ${others.join(", ")}. Omit that, or start a cluster with another --data-dir`,
+  );
+  return EXIT_USAGE;
+}
+
 /** Without these flags, the supervisor loads half as much code. */
 function needsComponentCode(flags: Omit<Flags, "experimentalTransport">): boolean {
   const { apiserverArg, runtimeConfig, emulatedVersion, schedulerConfig } = flags;
@@ -318,6 +361,10 @@ function declareFlags(io: Io): Program {
     .description("Run a whole cluster on this machine, in the foreground, until Ctrl-C.")
     .option("--data-dir <folder>", "folder for all data of the cluster", CLUSTER_FOLDER)
     .option("-d, --detach", "return when the cluster is ready; `sagong stop` stops it", false)
+    .option(
+      "--store-only",
+      "run only the store, without Kubernetes; you choose it at the first start",
+    )
     .option(
       "--members <n>",
       "number of store members: 1, 3 or 5; you choose it at the first start (default: 3)",

@@ -23,7 +23,13 @@ export function checkStoppedFolder(target: DoctorTarget): Finding | undefined {
   if (target.process || unreadable) return undefined;
   const record = readRecord(dataDir);
   try {
-    if (record) checkClusterRecord(record, { dataDir, members, machine: record.machine });
+    if (record)
+      checkClusterRecord(record, {
+        dataDir,
+        members,
+        machine: record.machine,
+        isStoreOnly: record.isStoreOnly,
+      });
     // A joined node's folder has no record either.
     else if (existsSync(join(dataDir, "store-1"))) checkNewFolder(dataDir);
     return undefined;

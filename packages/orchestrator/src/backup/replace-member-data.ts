@@ -61,6 +61,7 @@ export async function replaceMemberData(
     const layout = clusterLayout({
       dataDir,
       members: record.members,
+      isStoreOnly: record.isStoreOnly,
       nodes: 0,
       portOffset: lastPortOffset(dataDir),
       network: record.network,

@@ -11,7 +11,10 @@ import { legacyNetwork, type NetworkKind } from "./network.ts";
 import { ClusterError, type ClusterOptions } from "./options.ts";
 
 /** The properties with which a cluster claims a folder. */
-export type DataDirClaim = Pick<ClusterOptions, "dataDir" | "members" | "refillMembers"> & {
+export type DataDirClaim = Pick<
+  ClusterOptions,
+  "dataDir" | "members" | "isStoreOnly" | "refillMembers"
+> & {
   /** Determines the addresses of a new cluster. */
   readonly portOffset?: number;
   /** Default: the folder's existing network kind, or `host` for a new cluster. */
@@ -26,6 +29,14 @@ export type DataDirClaim = Pick<ClusterOptions, "dataDir" | "members" | "refillM
 export function checkClusterRecord(record: ClusterRecord, options: DataDirClaim): void {
   const { dataDir, members, refillMembers = false } = options;
   checkMachine(record, options);
+  if (record.hasRun !== false && !record.isStoreOnly !== !options.isStoreOnly) {
+    const content = record.isStoreOnly
+      ? "a store without Kubernetes (--store-only)"
+      : "a Kubernetes cluster, expected a store of --store-only";
+    throw new ClusterError(
+      `Cannot use data directory ${dataDir}: it contains ${content}; choose another folder with --data-dir`,
+    );
+  }
   const { kind } = record.network ?? legacyNetwork(0);
   // A cluster that has never run has given no address to a service yet.
   if (record.hasRun !== false && (options.networkKind ?? kind) !== kind) {

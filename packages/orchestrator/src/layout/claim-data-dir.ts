@@ -19,6 +19,7 @@ const IGNORE = ".gitignore";
 /** Claims the folder and resolves with the function that releases it. Rejects with `ClusterError`. */
 export async function claimDataDir(options: DataDirClaim): Promise<() => void> {
   const { dataDir, members } = options;
+  const isStoreOnly = options.isStoreOnly === true || undefined;
   await makeDataDir(dataDir);
   const release = lockDataDir(dataDir);
   try {
@@ -31,13 +32,14 @@ export async function claimDataDir(options: DataDirClaim): Promise<() => void> {
       const network = isNew ? newNetwork(options, record.network?.kind) : record.network;
       const { isNetworkChosen = record.isNetworkChosen } = options;
       if (isNew || isNetworkChosen !== record.isNetworkChosen)
-        writeRecord(dataDir, { ...record, network, isNetworkChosen });
+        writeRecord(dataDir, { ...record, network, isNetworkChosen, isStoreOnly });
     } else {
       checkNewFolder(dataDir);
       const network = newNetwork(options);
       writeRecord(dataDir, {
         format: 1,
         members,
+        isStoreOnly,
         hasRun: false,
         network,
         isNetworkChosen: options.isNetworkChosen,

@@ -13,6 +13,8 @@ import { isSimulatedNodeSettings } from "./simulated-nodes.ts";
 export interface ClusterRecord {
   readonly format: 1;
   readonly members: number;
+  /** Whether the folder was created with `--store-only`. */
+  readonly isStoreOnly?: true | undefined;
   /** Number of nodes at the last start that reached a working store. Missing in records of version 0.1.0. */
   readonly nodes?: number | undefined;
   /** Whether every member has had data in the folder. Missing in records of version 0.1.0. */
@@ -80,6 +82,7 @@ export function parseRecord(text: string): ClusterRecord | undefined {
   return {
     format,
     members,
+    isStoreOnly: value["isStoreOnly"] === true || undefined,
     nodes,
     hasRun,
     network,
@@ -119,6 +122,12 @@ export function recordSimulatedNodes(
 /** The simulated nodes of the last start; undefined if it had none. */
 export function recordedSimulatedNodes(dataDir: string): SimulatedNodeSettings | undefined {
   return readRecord(dataDir)?.simulatedNodes;
+}
+
+/** Whether a store without Kubernetes has run in the folder. */
+export function isStoreOnlyFolder(dataDir: string): boolean {
+  const record = readRecord(dataDir);
+  return record?.isStoreOnly === true && record.hasRun === true;
 }
 
 /** Number of store members of the cluster in the folder; undefined if there is no cluster. */

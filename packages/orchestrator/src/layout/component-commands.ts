@@ -64,8 +64,12 @@ export function componentsOf(layout: ClusterLayout): readonly ComponentProcess[]
     logFile: join(layout.logDir, `${name}.log`),
   });
   const machineArgs = layout.machine === undefined ? [] : [`--node-name=${layout.machine}`];
+  const members = layout.members.map((member) =>
+    part(member.name, ["store", ...storeArgs(layout, member)]),
+  );
+  if (layout.isStoreOnly) return members;
   return [
-    ...layout.members.map((member) => part(member.name, ["store", ...storeArgs(layout, member)])),
+    ...members,
     part("apiserver", [
       "apiserver",
       `--etcd-servers=${layout.members.map(({ secureClientUrl }) => secureClientUrl).join(",")}`,
@@ -200,10 +204,11 @@ export const STORE_SETTINGS: readonly string[] = [
 export function storeArgs(layout: ClusterLayout, member: MemberLayout): readonly string[] {
   const { clientUrl, secureClientUrl, outer } = member;
   const secureUrls = [secureClientUrl, ...(outer ? [outer.clientUrl] : [])];
+  const hasTls = layout.isKept && !layout.isStoreOnly;
   return [
     `--name=${outer?.name ?? member.name}`,
     `--data-dir=${member.dataDir}`,
-    `--listen-client-urls=${[clientUrl, ...(layout.isKept ? secureUrls : [])].join(",")}`,
+    `--listen-client-urls=${[clientUrl, ...(hasTls ? secureUrls : [])].join(",")}`,
     `--advertise-client-urls=${outer?.clientUrl ?? clientUrl}`,
     `--listen-peer-urls=${member.peerUrl}`,
     `--initial-advertise-peer-urls=${member.peerUrl}`,
@@ -211,9 +216,10 @@ export function storeArgs(layout: ClusterLayout, member: MemberLayout): readonly
     // lost-members.ts decides whether a member of an existing cluster may start without its data.
     `--initial-cluster-state=${layout.hasRun ? "existing" : "new"}`,
     "--initial-cluster-token=sagong",
-    ...STORE_SETTINGS,
+    // Without an API server, nobody else compacts.
+    ...(layout.isStoreOnly ? ["--auto-compaction-retention=1h"] : STORE_SETTINGS),
     ...(outer ? [`--listen-metrics-urls=${outer.metricsUrl}`, ...ELECTION_ARGS] : []),
-    ...(layout.isKept ? storeTlsArgs(layout) : []),
+    ...(hasTls ? storeTlsArgs(layout) : []),
     `--experimental-transport=${layout.transport}`,
   ];
 }

@@ -18,9 +18,10 @@ export const SCHEDULER_CONFIG = "SAGONG_SCHEDULER_CONFIG";
 export type Environment = Readonly<Record<string, string>>;
 
 export function writeEnvironmentFile(layout: ClusterLayout): void {
+  const endpoints = layout.members.map(({ clientUrl }) => clientUrl).join(",");
   const variables: Environment = {
-    KUBECONFIG: layout.kubeconfig,
-    ETCDCTL_ENDPOINTS: layout.members.map(({ clientUrl }) => clientUrl).join(","),
+    ...(layout.isStoreOnly ? { SAGONG_ENDPOINTS: endpoints } : { KUBECONFIG: layout.kubeconfig }),
+    ETCDCTL_ENDPOINTS: endpoints,
     ...(layout.schedulerConfig === undefined ? {} : { [SCHEDULER_CONFIG]: layout.schedulerConfig }),
   };
   writeFileSync(join(layout.dataDir, FILE), environmentText(variables));

@@ -55,6 +55,8 @@ export interface ClusterLayout {
   readonly dataDir: string;
   /** Name of this machine, if the control plane spans several. */
   readonly machine?: string | undefined;
+  /** See `ClusterOptions`. */
+  readonly isStoreOnly?: boolean | undefined;
   readonly protection?: Protection | undefined;
   /** Whether the cluster can be started again. If not, the store is in memory and the system chooses the ports. */
   readonly isKept: boolean;
@@ -147,7 +149,7 @@ export function clusterLayout(options: ClusterOptions): ClusterLayout {
       peerPort,
       clientUrl: `http://${HOST}:${clientPort}`,
       secureClientUrl: `https://${HOST}:${clientPort}`,
-      peerUrl: `https://${HOST}:${peerPort}`,
+      peerUrl: `${options.isStoreOnly ? "http" : "https"}://${HOST}:${peerPort}`,
     };
   });
   const network = options.network ?? legacyNetwork(portOffset);
@@ -158,6 +160,7 @@ export function clusterLayout(options: ClusterOptions): ClusterLayout {
   const dnsIp = options.proxyMode === "none" ? undefined : dnsServiceIp(network.serviceIps);
   return {
     dataDir,
+    isStoreOnly: options.isStoreOnly,
     isKept: true,
     hasRun: options.hasRun === true,
     transport: options.transport ?? DEFAULT_TRANSPORT,

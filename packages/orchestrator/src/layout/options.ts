@@ -17,6 +17,8 @@ export interface ClusterOptions {
   readonly dataDir: string;
   /** Number of store members: 1, 3 or 5. */
   readonly members: number;
+  /** Whether the members run without Kubernetes, and so without certificates. */
+  readonly isStoreOnly?: boolean | undefined;
   /** Number of node agents. */
   readonly nodes: number;
   /** Default: none. */

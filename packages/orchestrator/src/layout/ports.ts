@@ -114,11 +114,13 @@ export interface PortUse {
  */
 export function portsOf(layout: ClusterLayout): PortUse[] {
   const healthPort = proxyHealthPortOf(layout);
+  const members = layout.members.flatMap(({ name, clientPort, peerPort }) => [
+    { port: clientPort, part: `${name} (clients)` },
+    { port: peerPort, part: `${name} (peers)` },
+  ]);
+  if (layout.isStoreOnly) return members;
   return [
-    ...layout.members.flatMap(({ name, clientPort, peerPort }) => [
-      { port: clientPort, part: `${name} (clients)` },
-      { port: peerPort, part: `${name} (peers)` },
-    ]),
+    ...members,
     { port: layout.apiPort, part: "the API server" },
     { port: layout.objectPort, part: "the API server (components)" },
     { port: layout.controllerManagerPort, part: "the controller manager" },

@@ -73,17 +73,17 @@ SyslogIdentifier=${NAME}
 WantedBy=multi-user.target
 `;
 
-/** The script restarts a running member only with `--refill`, so a loop over all members stops no writes. */
+/** The script restarts a running member only if asked, so a loop over all members stops no writes. */
 export function formatInstaller(host: string, { id }: SetupRecord): string {
   return `#!/bin/sh
 # Installs or updates the member ${host}. sagong store setup rewrites this file.
 set -eu
 fail() { echo "install.sh: $*" >&2; exit 1; }
-refill= server=
+mode= server=
 for word; do
   case $word in
-    --refill) refill=--refill ;;
-    -* | '') fail "the argument is '$word', expected: sh install.sh [--refill] [USER@SERVER]" ;;
+    --refill | --restart) [ "$mode" = --refill ] || mode=$word ;;
+    -* | '') fail "the argument is '$word', expected: sh install.sh [--restart | --refill] [USER@SERVER]" ;;
     *) [ -z "$server" ] || fail "'$word' is a second server, expected one"; server=$word ;;
   esac
 done
@@ -93,7 +93,7 @@ if [ -n "$server" ]; then
   tar -cf - . | ssh "$server" 'umask 077 && top=$(mktemp -d) || exit
     trap "find $top -xdev -delete" EXIT
     mkdir "$top/member" && tar -xof - -C "$top/member" || exit
-    $([ "$(id -u)" = 0 ] || echo sudo -n) sh "$top/member/install.sh"' $refill
+    $([ "$(id -u)" = 0 ] || echo sudo -n) sh "$top/member/install.sh"' $mode
   exit
 fi
 
@@ -123,13 +123,13 @@ echo "$member" >${SETTINGS_DIR}/member
 systemctl enable --quiet ${NAME}
 sync ${SETTINGS_DIR} ${SETTINGS_DIR}/member /etc/systemd/system
 
-if [ -z "$refill" ] && systemctl is-active --quiet ${NAME}; then
+if [ -z "$mode" ] && systemctl is-active --quiet ${NAME}; then
   echo "${host} keeps running, and uses the installed certificates."
-  case $changed in *.env* | *.service*) echo "New settings apply after: systemctl restart ${NAME}" ;; esac
+  case $changed in *.env* | *.service*) echo "New settings apply at its next start, or with --restart." ;; esac
   exit
 fi
 trap 'rm -f ${ONCE_FILE}' EXIT
-[ -z "$refill" ] || echo ETCD_INITIAL_CLUSTER_STATE=existing >${ONCE_FILE}
+[ "$mode" != --refill ] || echo ETCD_INITIAL_CLUSTER_STATE=existing >${ONCE_FILE}
 systemctl restart ${NAME}
 run=$(systemctl show --value --property=InvocationID ${NAME})
 log() { journalctl --quiet --output=cat "_SYSTEMD_INVOCATION_ID=$run"; }
@@ -140,12 +140,13 @@ for _ in $(seq ${START_SECONDS}); do
     systemctl stop ${NAME}
     fail "${host} has stopped. If it has lost its data, add --refill"
   fi
-  case $(log) in
+  case $mode:$(log) in
     *'ready to serve client requests'*) echo "${host} is ready."; exit ;;
-    *'waiting for other members'*) echo "${host} runs, and waits for the other members."; exit ;;
+    :*'waiting for other members'*) echo "${host} runs, and waits for the other members."; exit ;;
   esac
 done
-echo "${host} runs, but is not ready after ${START_SECONDS} s. See: journalctl -u ${NAME}"
+log | tail -n 5 >&2
+fail "${host} runs, but is not ready after ${START_SECONDS} s. See: journalctl -u ${NAME}"
 `;
 }
 
