@@ -90,9 +90,7 @@ describe.skipIf(!hasSites() || !findTool("etcdctl"))(
       expect(await type("ls .sagong/log | grep -v ^start")).toBe(
         "store-1.log\nstore-2.log\nstore-3.log\n",
       );
-      expect(await type("(. .sagong/env; etcdctl snapshot save local.db)")).toContain(
-        "Snapshot saved",
-      );
+      expect(await type("etcdctl snapshot save local.db")).toContain("Snapshot saved");
       await type("sagong kv put greeting later; sagong stop");
       expect(await type("sagong kv snapshot restore local.db --data-dir .sagong")).toContain(
         "store-3",
