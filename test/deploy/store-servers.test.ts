@@ -178,6 +178,16 @@ describe.skipIf(!hasSites() || !findTool("etcdctl"))(
       await a.switchOn();
     });
 
+    it("restores a backup with its users", async () => {
+      const save = "ETCDCTL_ENDPOINTS=https://10.0.0.4:2379 etcdctl snapshot save backup.db";
+      expect(await type(`${save} && etcdctl put greeting later`)).toMatch(/OK\n$/);
+      await typeSection("operating", "Restore a backup");
+      await retryUntil("the restored members serve", WAIT_MS, async () => {
+        expect(await type("etcdctl get greeting --print-value-only")).toBe("hello\n");
+      });
+      expect(await type("etcdctl auth status")).toContain("Status: true");
+    });
+
     it("keeps its data under new authorities", async () => {
       const { a, b, d } = site.servers;
       await type("mv sagong-store stolen; sagong store setup 10.0.0.1 10.0.0.2 10.0.0.4");
