@@ -1,6 +1,6 @@
 import { errorText, VirtualClock } from "@sagong/base";
 import type { RaftStatus } from "@sagong/raft";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { PutRequest } from "../gen/rpc.ts";
 import { RequestBatch } from "../gen/store.ts";
 import { Proposals } from "./proposals.ts";
@@ -48,6 +48,7 @@ function setup({ leaderId }: { leaderId: bigint | undefined } = { leaderId: 1n }
       return () => void listeners.delete(listener);
     },
   };
+  const onFailed = vi.fn<() => void>();
   const proposals = new Proposals<string, string>({
     memberId: 1n,
     raft,
@@ -61,6 +62,7 @@ function setup({ leaderId }: { leaderId: bigint | undefined } = { leaderId: 1n }
       if (result.startsWith("refuse")) throw new Error(result);
       return result;
     },
+    onFailed,
     afterCurrent: (callback) => void turn.push(callback),
   });
   const endTurn = (): void => {
@@ -70,7 +72,7 @@ function setup({ leaderId }: { leaderId: bigint | undefined } = { leaderId: 1n }
     state.leaderId = to;
     for (const listener of listeners) listener(status());
   };
-  return { clock, proposed, kinds, proposals, state, leaderChanges, endTurn };
+  return { clock, proposed, kinds, proposals, state, leaderChanges, endTurn, onFailed };
 }
 
 const REQUEST: EncodedRequest = putOf(1);
@@ -215,7 +217,7 @@ describe("Proposals", () => {
   });
 
   it("propose() uses etcd's timeout messages, including the message for a leader change", async () => {
-    const { proposals, clock, leaderChanges, endTurn } = setup();
+    const { proposals, clock, leaderChanges, endTurn, onFailed } = setup();
     const lost = captureRefusal(proposals.propose(REQUEST));
     endTurn();
     clock.advance(1_000);
@@ -231,6 +233,7 @@ describe("Proposals", () => {
     clock.advance(1_500);
     expect(await slow).toMatch(/^etcdserver: request timed out$/);
     expect(proposals.pendingCount).toBe(0);
+    expect(onFailed).toHaveBeenCalledTimes(2);
   });
 
   it("propose() drops a request that timed out while it waited for a leader", async () => {

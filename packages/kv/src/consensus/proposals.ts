@@ -38,6 +38,8 @@ interface ProposalsOptions<Result, Response> {
   readonly firstId: number;
   /** Converts a result into the response to the client, or throws the error for the client. */
   readonly respond: (result: Result) => Response;
+  /** Called for each request that ends without a result. */
+  readonly onFailed?: () => void;
   /** Runs a callback after the work of the current turn of the event loop. */
   readonly afterCurrent: (callback: () => void) => void;
 }
@@ -255,7 +257,11 @@ export class Proposals<Result, Response> {
   }
 
   #rejectBatch({ firstId, endId }: Batch, error: Error): void {
-    for (let id = firstId; id < endId; id++) this.#pending.take(id)?.reject(error);
+    for (let id = firstId; id < endId; id++) {
+      const pending = this.#pending.take(id);
+      if (pending) this.#options.onFailed?.();
+      pending?.reject(error);
+    }
   }
 
   #onLeaderChange(status: RaftStatus): void {

@@ -67,6 +67,7 @@ export function openConsensus(context: MemberContext, header: HeaderFactory): Co
       (error.reason === "no-leader" || error.reason === "transferring-leadership"),
     firstId: randomBelow(random, FIRST_ID_HIGH) * 2 ** 32 + random.nextUint32(),
     respond: (result) => responseOf(result, header),
+    onFailed: () => metrics.proposalsFailed.increment(),
     afterCurrent,
   });
   const isBackedUp = (): boolean => medium.backlogBytes > BACKLOG_BYTES_MAX;

@@ -180,12 +180,9 @@ function observeApply(
   if (state.store.wantsCleanUp) background.compaction.wake();
   state.machine.observe({
     onResults: ({ memberId, firstSequence }, results) => {
-      const isOwn = memberId === identity.memberId;
+      if (memberId !== identity.memberId) return;
       let id = firstSequence;
-      for (const result of results) {
-        if (isOwn) consensus.proposals.complete(id++, result);
-        if ("error" in result) metrics.proposalsFailed.increment();
-      }
+      for (const result of results) consensus.proposals.complete(id++, result);
     },
     onRequest: (internal, result, seconds) => {
       metrics.onApplied(internal, result, seconds);
