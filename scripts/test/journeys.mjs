@@ -17,6 +17,7 @@ export const JOURNEYS = [
   "test/console/oncall.test.ts",
   "test/machines/upgrade-machines.test.ts",
   "test/machines/restore.test.ts",
+  "test/store/monitoring.test.ts",
   "test/console/console.test.ts",
   "test/machines/dev.test.ts",
   "test/package/terminal.test.ts",

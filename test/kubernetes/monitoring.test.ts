@@ -75,9 +75,9 @@ describe.skipIf(!prometheus || !promtool || !kubectl)("monitoring with Prometheu
     const { groups } = parse(readFileSync(`${folder}/sagong.rules.yml`, "utf8")) as RuleFile; // See rules.ts.
     const rules = groups.flatMap((group) => group.rules);
     // With its comparison removed, an alert's expression returns the value that the alert checks.
-    const values = rules.map(({ expr }) => expr.replace(/ (==|>|<) [\d* .]+$/, ""));
+    const values = rules.map(({ expr }) => expr.replace(/ (==|>=?|<) [\d* .]+$/, ""));
     // These metrics exist only in clusters with backups or with certificates by ACME.
-    const optional = /\bsagong_(backup|volume_backup|acme)_/;
+    const optional = /\bsagong_(backup|store_backup|volume_backup|acme)_/;
     await waitForValues(values.filter((value) => !optional.test(value)));
     const { alerts } = await queryPrometheus<Alerts>("alerts");
     const names = alerts.map(({ labels }) => labels["alertname"]);

@@ -19,6 +19,12 @@ tests:
       - { series: 'etcd_mvcc_db_total_size_in_bytes{instance="a"}', values: 10x90 }
       - { series: 'sagong_store_disk_stalled_seconds{instance="a"}', values: 0x90 }
       - { series: 'sagong_store_disk_full{instance="a"}', values: 0x90 }
+      - { series: 'up{job="sagong-store", instance="a"}', values: 1x90 }
+      - { series: 'sagong_store_backup_timestamp_seconds{instance="a"}', values: 0+60x90 }
+      # A member that is cut off knows only an old report.
+      - { series: 'sagong_store_backup_timestamp_seconds{instance="c"}', values: 0x90 }
+      # All members were restarted, one after another.
+      - { series: 'etcd_server_leader_changes_seen_total{instance="a"}', values: 1x80 2 3 4x7 }
       - { series: 'etcd_server_quota_backend_bytes{instance="a"}', values: 100x90 }
       - {
           series: 'etcd_disk_wal_fsync_duration_seconds_bucket{instance="a", le="0.1"}',
@@ -70,6 +76,16 @@ tests:
       - { series: 'etcd_mvcc_db_total_size_in_bytes{instance="a"}', values: 90x90 }
       - { series: 'sagong_store_disk_stalled_seconds{instance="a"}', values: 1+60x90 }
       - { series: 'sagong_store_disk_full{instance="a"}', values: 1x90 }
+      - { series: 'sagong_store_disk_available_bytes{instance="a"}', values: 5x90 }
+      - { series: 'sagong_store_disk_size_bytes{instance="a"}', values: 100x90 }
+      - { series: 'up{job="kube-etcd", instance="a"}', values: 0x90 }
+      - { series: 'sagong_store_backup_timestamp_seconds{instance="a"}', values: 0x90 }
+      - {
+          series: 'sagong_store_certificate_expiration_timestamp_seconds{instance="a"}',
+          values: 86400x90,
+        }
+      - { series: 'etcd_server_leader_changes_seen_total{instance="a"}', values: 0+1x90 }
+      - { series: 'etcd_server_proposals_failed_total{instance="a"}', values: 0+1x90 }
       - { series: 'sagong_store_heap_bytes{instance="a"}', values: 90x90 }
       - { series: 'sagong_store_heap_limit_bytes{instance="a"}', values: 100x90 }
       - { series: 'etcd_server_quota_backend_bytes{instance="a"}', values: 100x90 }
@@ -115,6 +131,13 @@ tests:
           - { labels: '{alertname="SagongNodeDiskNearlyFull"}', value: 1 }
           - { labels: '{alertname="SagongNodeNotReady"}', value: 1 }
           - { labels: '{alertname="SagongPodCrashes"}', value: 1 }
+          - { labels: '{alertname="SagongStoreBackupLate"}', value: 1 }
+          - { labels: '{alertname="SagongStoreCertificateExpires"}', value: 1 }
+          - { labels: '{alertname="SagongStoreDiskNearlyFull"}', value: 1 }
+          - { labels: '{alertname="SagongStoreDown"}', value: 1 }
+          - { labels: '{alertname="SagongStoreLeaderChanges"}', value: 1 }
+          - { labels: '{alertname="SagongStoreMemberDown"}', value: 1 }
+          - { labels: '{alertname="SagongStoreWritesFail"}', value: 1 }
           - { labels: '{alertname="SagongStoreDiskFull"}', value: 1 }
           - { labels: '{alertname="SagongStoreDiskSlow"}', value: 1 }
           - { labels: '{alertname="SagongStoreDiskStalled"}', value: 1 }

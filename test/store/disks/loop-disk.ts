@@ -67,13 +67,24 @@ export class LoopDisk {
 
   /** Shuts the file system down without a flush of its journal or its cached data. */
   async cutPower(): Promise<void> {
-    // On a plain folder, the call would stop the file system that contains the folder.
+    await this.#checkMount();
+    await execute("xfs_io", "-x", "-c", "shutdown", this.path);
+  }
+
+  /** Every write waits until `work` has ended. */
+  async whileFrozen(work: () => Promise<unknown>): Promise<void> {
+    await this.#checkMount();
+    await execute("fsfreeze", "--freeze", this.path);
+    await work().finally(() => execute("fsfreeze", "--unfreeze", this.path));
+  }
+
+  /** On a plain folder, a call would stop the file system that contains the folder. */
+  async #checkMount(): Promise<void> {
     const device = await execute("findmnt", "-no", "SOURCE", "--mountpoint", this.path);
     const image = await execute("losetup", "-nO", "BACK-FILE", device);
     if (image !== this.#image) {
-      throw new Error(`Cannot shut down ${this.path}: it is on ${device}, expected ${this.#image}`);
+      throw new Error(`Cannot stop ${this.path}: it is on ${device}, expected ${this.#image}`);
     }
-    await execute("xfs_io", "-x", "-c", "shutdown", this.path);
   }
 }
 

@@ -13,7 +13,7 @@ Run an app:
 Run a cluster:
   start               run a whole cluster on this machine
   stop                stop the cluster of a data folder
-  doctor              check this machine and its cluster, and show how to fix them
+  doctor              check this machine and its cluster, or a store, and show fixes
   init                start the first machine of a control plane on several machines
   join                add this machine to a cluster, as a node or to the control plane
   token               manage the tokens with which other machines join

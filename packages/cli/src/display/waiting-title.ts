@@ -34,7 +34,7 @@ const TITLES: ReadonlyMap<string, string | false> = new Map(
     "dev start": "Starting",
     "dev stop": "Stopping",
     diff: "Comparing",
-    doctor: "Checking this machine",
+    doctor: "Checking",
     edit: false,
     exec: false,
     image: "Working on images",

@@ -1,7 +1,7 @@
-/** `sagong doctor`: checks this machine and its cluster, and prints a fix for each finding. */
+/** `sagong doctor`: checks this machine and its cluster, or a store, and prints a fix for each finding. */
 import { resolve } from "node:path";
 import { realClock } from "@sagong/base/real";
-import { EXIT_FAILURE, EXIT_OK, type Io } from "@sagong/base/terminal";
+import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
 import { DoctorChecks, readTarget } from "@sagong/doctor";
 import { findingsJson, findingsText, hasPassed, summaryText } from "@sagong/insight/doctor";
 import { parseEndpoint } from "@sagong/node/images";
@@ -16,6 +16,13 @@ import {
 import { toArgumentParser } from "../daemon/registry-flags.ts";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.ts";
 import { runtimeFromFlags } from "../daemon/runtime-texts.ts";
+import {
+  addConnectionFlags,
+  type ConnectionOptions,
+  normalizeArguments,
+} from "../kv/global-flags.ts";
+import { KvError } from "../kv/kv-error.ts";
+import { clusterEnvironment, namesStoreOnly } from "../kv/local-cluster.ts";
 import { type ReportFlags, reportFormatOption } from "../report-format.ts";
 
 interface Flags extends RuntimeFlags, ReportFlags {
@@ -28,6 +35,9 @@ interface Flags extends RuntimeFlags, ReportFlags {
 const EXAMPLES = `
 The exit code is 1 if there is a problem, or if a check could not run. Warnings do not count.
 
+The doctor checks a store if you give one of its flags. Outside the folder of a Kubernetes cluster, ETCDCTL_ENDPOINTS
+is enough. The other ETCDCTL_* variables count as for sagong kv.
+
 Examples:
   sagong doctor
       this machine, and the cluster in ./.sagong
@@ -35,12 +45,46 @@ Examples:
       ask this registry, and not Docker Hub
   sagong doctor --network host --container-runtime process
       only what host processes need
+  sagong doctor --endpoints 10.0.0.1:2379
+      all members of this store, which may be an etcd
   sagong doctor -o json`;
 
+/** Members that are down or frozen hold up the answer for this long. */
+const STORE_TIMEOUT = "3s";
+
 export async function doctorCommand(args: readonly string[], io: Io): Promise<number> {
-  const program = declareFlags(io);
-  const exit = parseArguments(program, args);
-  if (exit !== undefined) return exit;
+  try {
+    const program = declareFlags(io);
+    const exit = parseArguments(program, normalizeArguments(program, args, {}));
+    if (exit !== undefined) return exit;
+    const store = addConnectionFlags(createProgram("sagong doctor", io), STORE_TIMEOUT);
+    const typed = Object.entries(program.opts()).filter(
+      ([name]) => name !== "output" && program.getOptionValueSource(name) === "cli",
+    );
+    const ofStore = typed.filter(([name]) =>
+      store.options.some((one) => one.attributeName() === name),
+    );
+    if (typed.length > 0 ? ofStore.length === 0 : !namesStoreOnly(io.env))
+      return await examineMachine(program, io);
+    store.addOption(reportFormatOption());
+    const env = { ...io.env, ...clusterEnvironment(args, io.env) };
+    const { examineStore } = await import("./store-doctor.ts");
+    return (
+      parseArguments(store, normalizeArguments(store, args, env)) ??
+      (await examineStore(
+        store.opts<ConnectionOptions & ReportFlags>(),
+        Object.fromEntries(ofStore),
+        io,
+      ))
+    );
+  } catch (error) {
+    if (!(error instanceof KvError)) throw error;
+    printError(io, `sagong doctor: ${error.message}`);
+    return EXIT_USAGE;
+  }
+}
+
+async function examineMachine(program: Program, io: Io): Promise<number> {
   const flags = program.opts<Flags>();
   const clock = realClock();
   const known = readTarget({ ...flags, dataDir: resolve(flags.dataDir) });
@@ -59,9 +103,9 @@ export async function doctorCommand(args: readonly string[], io: Io): Promise<nu
 }
 
 function declareFlags(io: Io): Program {
-  return addRuntimeFlags(createProgram("sagong doctor", io))
+  const program = addRuntimeFlags(createProgram("sagong doctor", io))
     .description(
-      "Check this machine and its cluster, and show the command that fixes each finding.",
+      "Check this machine and its cluster, or a store, and show how to fix each finding.",
     )
     .addOption(clusterFolderOption())
     .addOption(
@@ -83,6 +127,7 @@ function declareFlags(io: Io): Program {
     )
     .addOption(reportFormatOption())
     .addHelpText("after", EXAMPLES);
+  return addConnectionFlags(program.optionsGroup("Options for a store:"), STORE_TIMEOUT);
 }
 
 function parsePortOffset(text: string): number {

@@ -10,7 +10,12 @@ import { KV_EXIT, KvError } from "./kv-error.ts";
 
 const FORMATS = ["simple", "json", "table", "fields", "protobuf"];
 
-export interface GlobalFlags {
+export interface GlobalFlags extends ConnectionOptions {
+  readonly writeOut: string;
+  readonly hex?: true;
+}
+
+export interface ConnectionOptions {
   readonly endpoints: string;
   readonly dialTimeout: string;
   readonly commandTimeout: string;
@@ -19,10 +24,8 @@ export interface GlobalFlags {
   readonly cacert?: string;
   readonly cert?: string;
   readonly key?: string;
-  readonly writeOut: string;
   readonly user?: string;
   readonly password?: string;
-  readonly hex?: true;
   readonly debug?: true;
   readonly insecureTransport: boolean;
   readonly insecureSkipTlsVerify?: true;
@@ -36,19 +39,25 @@ export interface GlobalFlags {
 /** Adds etcdctl's global flags, with its defaults. */
 export function addGlobalFlags(program: Program): Program {
   program
+    .addOption(valuesOption("-w, --write-out <format>", "output format", FORMATS).default("simple"))
+    .addOption(valuesOption("-o, --output <format>", "the same as --write-out", FORMATS))
+    .on("option:output", (format: string) => program.setOptionValue("writeOut", format))
+    .option("--hex", "print keys, values and member IDs as hexadecimal");
+  return addConnectionFlags(program, "5s");
+}
+
+/** Adds the flags that `sagong doctor` takes, too. */
+export function addConnectionFlags(program: Program, commandTimeout: string): Program {
+  program
     .option(
       "--endpoints <list>",
       "addresses of the members: host:port or URL, comma-separated",
       "127.0.0.1:2379",
     )
-    .addOption(valuesOption("-w, --write-out <format>", "output format", FORMATS).default("simple"))
-    .addOption(valuesOption("-o, --output <format>", "the same as --write-out", FORMATS))
-    .on("option:output", (format: string) => program.setOptionValue("writeOut", format))
-    .option("--hex", "print keys, values and member IDs as hexadecimal")
     .option(
       "--command-timeout <duration>",
       "timeout for one request, including the connection",
-      "5s",
+      commandTimeout,
     )
     .option(
       "--user <name[:password]>",

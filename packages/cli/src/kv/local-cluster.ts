@@ -26,6 +26,16 @@ export function clusterEnvironment(
   return readEnvironmentFile(CLUSTER_FOLDER);
 }
 
+/** Whether ETCDCTL_ENDPOINTS or the current folder names a store, and no Kubernetes cluster is at hand. */
+export function namesStoreOnly(env: Environment): boolean {
+  const local = readEnvironmentFile(CLUSTER_FOLDER);
+  if (local?.["KUBECONFIG"]) return false;
+  const endpoints = env["ETCDCTL_ENDPOINTS"] || local?.["ETCDCTL_ENDPOINTS"];
+  const kubeconfig = env["KUBECONFIG"];
+  const other = kubeconfig ? readEnvironmentFile(dirname(kubeconfig)) : undefined;
+  return !!endpoints && endpoints !== other?.["ETCDCTL_ENDPOINTS"];
+}
+
 export function hasEndpointsFlag(args: readonly string[]): boolean {
   return args.some((word) => /^--endpoints(?:=|$)/.test(word));
 }

@@ -133,6 +133,11 @@ export class Session {
     return this.clientOf([endpoint], access);
   }
 
+  /** A client for one member that does not log in. Undefined if no client does. */
+  async anonymousClient(endpoint: string): Promise<EtcdClient | undefined> {
+    return this.#flags.user ? await this.connect([endpoint], this.#flags, undefined) : undefined;
+  }
+
   /**
    * A client for one member. Use it for requests that a cluster's store accepts only with a
    * certificate.

@@ -1,9 +1,15 @@
 /**
  * Recording and alerting rules in the format of Prometheus rule files. They only use metrics that
- * Sagong's own components serve, so they need no exporter. Job names matter only for
- * `SagongComponentDown`, which expects kube-prometheus' job names.
+ * Sagong's own components serve, so they need no exporter. Job names matter only for targets
+ * that are down. These have kube-prometheus' names, or `sagong-store`.
  */
 import { BACKUP_GRACE_MS } from "@sagong/addons/annotations";
+import {
+  BACKUP_SECONDS_MAX,
+  CERTIFICATE_DAYS_MIN,
+  DISK_AVAILABLE_MIN,
+  QUOTA_USED_MAX,
+} from "../doctor/store-facts.ts";
 
 export interface RuleGroup {
   readonly name: string;
@@ -24,9 +30,27 @@ export interface AlertingRule {
   readonly annotations: { readonly summary: string; readonly description: string };
 }
 
+const STORE_IS_UP = 'up{job=~".*(sagong-store|etcd).*"}';
+
 const STORE: RuleGroup = {
   name: "sagong-store",
   rules: [
+    alert("SagongStoreDown", {
+      expr: `max by (job) (${STORE_IS_UP}) == 0`,
+      for: "1m",
+      severity: "critical",
+      summary: "No member of the store answers.",
+      description:
+        "Prometheus reaches no member of {{ $labels.job }}. Start the members, or check the network and Prometheus' certificate.",
+    }),
+    alert("SagongStoreMemberDown", {
+      expr: `${STORE_IS_UP} == 0`,
+      for: "3m",
+      severity: "critical",
+      summary: "A store member does not answer.",
+      description:
+        "{{ $labels.instance }} is down, frozen or cut off. Of three members, the loss of one more stops all writes.",
+    }),
     alert("SagongStoreHasNoLeader", {
       expr: "etcd_server_has_leader == 0",
       for: "1m",
@@ -43,8 +67,25 @@ const STORE: RuleGroup = {
       description:
         "Member {{ $labels.Remote }} is down or cut off. Of three members, the loss of one more stops all writes.",
     }),
+    alert("SagongStoreLeaderChanges", {
+      // A restart of three members changes the leader up to three times, and `increase` extrapolates.
+      expr: "max by (job) (increase(etcd_server_leader_changes_seen_total[15m])) >= 4",
+      for: "1m",
+      severity: "warning",
+      summary: "The store's leader changes often.",
+      description:
+        "{{ $labels.job }} has had {{ $value | humanize }} leaders in 15 minutes. Machines, disks or network are too slow for --election-timeout.",
+    }),
+    alert("SagongStoreWritesFail", {
+      expr: "increase(etcd_server_proposals_failed_total[15m]) > 5",
+      for: "1m",
+      severity: "warning",
+      summary: "Writes to the store end without an answer.",
+      description:
+        "On {{ $labels.instance }}, {{ $value | humanize }} writes in 15 minutes have timed out. `sagong doctor` checks the members.",
+    }),
     alert("SagongStoreNearlyFull", {
-      expr: "etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > 0.8",
+      expr: `etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > ${QUOTA_USED_MAX}`,
       for: "10m",
       severity: "warning",
       summary: "The store is close to its quota.",
@@ -67,6 +108,14 @@ const STORE: RuleGroup = {
       description:
         "On {{ $labels.instance }}, a write has taken {{ $value | humanizeDuration }} so far. The member cannot work until its disk does.",
     }),
+    alert("SagongStoreDiskNearlyFull", {
+      expr: `sagong_store_disk_available_bytes / sagong_store_disk_size_bytes < ${DISK_AVAILABLE_MIN}`,
+      for: "10m",
+      severity: "warning",
+      summary: "A store member's disk is nearly full.",
+      description:
+        "{{ $labels.instance }} can use another {{ $value | humanizePercentage }} of its disk. Then it refuses writes.",
+    }),
     alert("SagongStoreDiskFull", {
       expr: "sagong_store_disk_full == 1",
       for: "1m",
@@ -83,6 +132,22 @@ const STORE: RuleGroup = {
       description:
         "On {{ $labels.instance }}, one write in a hundred needs more than {{ $value | humanizeDuration }} to reach the disk.",
     }),
+    alert("SagongStoreCertificateExpires", {
+      expr: `sagong_store_certificate_expiration_timestamp_seconds - time() < ${CERTIFICATE_DAYS_MIN} * 86400`,
+      for: "10m",
+      severity: "warning",
+      summary: "A store member's certificate expires soon.",
+      description:
+        "A certificate in {{ $labels.flag }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}. Replace the file. The member needs no restart.",
+    }),
+    alert("SagongStoreBackupLate", {
+      expr: `time() - max by (job) (sagong_store_backup_timestamp_seconds) > ${BACKUP_SECONDS_MAX}`,
+      for: "1m",
+      severity: "critical",
+      summary: "The store's continuous backup is late.",
+      description:
+        "The backup of {{ $labels.job }} ends {{ $value | humanizeDuration }} ago. `sagong kv backup` has stopped, or cannot write.",
+    }),
   ],
 };
 
@@ -95,7 +160,7 @@ const CONTROL_PLANE: RuleGroup = {
       expr: '(sum by (job) (rate(apiserver_request_total{code=~"5.."}[5m])) or 0 * sum by (job) (rate(apiserver_request_total[5m]))) / sum by (job) (rate(apiserver_request_total[5m]))',
     },
     alert("SagongComponentDown", {
-      expr: 'up{job=~"apiserver|coredns|kubelet|kube-(controller-manager|etcd|proxy|scheduler)"} == 0',
+      expr: 'up{job=~"apiserver|coredns|kubelet|kube-(controller-manager|proxy|scheduler)"} == 0',
       for: "5m",
       severity: "critical",
       summary: "Prometheus cannot reach a component.",

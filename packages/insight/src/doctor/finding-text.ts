@@ -58,7 +58,7 @@ export function summaryText(findings: readonly Finding[], style: Style = PLAIN):
   return `${[...verdict, ...others].join(", ")}.\n`;
 }
 
-export function findingsJson(findings: readonly Finding[]): string {
-  const text = JSON.stringify({ ok: hasPassed(findings), findings }, undefined, 2);
+export function findingsJson(findings: readonly Finding[], more: object = {}): string {
+  const text = JSON.stringify({ ok: hasPassed(findings), findings, ...more }, undefined, 2);
   return `${escapeText(text)}\n`;
 }

@@ -17,7 +17,13 @@ export type Check =
   | "clock"
   | "disk"
   | "cluster"
-  | "pods";
+  | "pods"
+  | "quorum"
+  | "members"
+  | "alarms"
+  | "quota"
+  | "certificates"
+  | "backup";
 
 export type Finding =
   | { readonly check: Check; readonly level: "ok"; readonly message: string }

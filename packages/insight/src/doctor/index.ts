@@ -37,3 +37,11 @@ export {
   type EndpointFacts,
   type RegistryFacts,
 } from "./outside.ts";
+export type {
+  CertificateFacts,
+  MemberFacts,
+  MemberFailure,
+  MemberStatus,
+  StoreFacts,
+} from "./store-facts.ts";
+export { diagnoseStore, memberRows } from "./store.ts";

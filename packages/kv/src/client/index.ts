@@ -10,6 +10,7 @@ export {
 } from "./etcd-client.ts";
 export { wasNotSent } from "./endpoints.ts";
 export { EtcdError, type EtcdErrorCode, isEtcdError, isTransient } from "./etcd-error.ts";
+export { firstExpiryMs } from "../tls/first-expiry.ts";
 export { createReloadingReader } from "../tls/reload-files.ts";
 export { FULL_ALONE_TEXT } from "../errors/space-shortage.ts";
 export { findShortage } from "./find-shortage.ts";

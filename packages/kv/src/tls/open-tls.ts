@@ -19,6 +19,7 @@ import { readRevokedSerials } from "@sagong/rpc/x509";
 import type { TlsFiles, TlsSide } from "../config/store-config.ts";
 import type { CertificateExpiry } from "../gen/monitor.ts";
 import { refusalOf } from "./certificate-rules.ts";
+import { CERTIFICATES, firstExpiryMs } from "./first-expiry.ts";
 import { type NamedFile, createReloadingReader, TlsFileError } from "./reload-files.ts";
 import { ensureSelfSigned } from "./self-signed.ts";
 import { type HostResolver, checkPeerAddress, systemResolver } from "./check-peer-address.ts";
@@ -185,14 +186,6 @@ function createCaLoader(file: NamedFile, owner: TlsDependencies): () => string {
       return ca;
     });
   return createReloadingReader([file], use, owner);
-}
-
-const CERTIFICATES = /-----BEGIN CERTIFICATE-----[^-]*(?:-----END CERTIFICATE-----)?/g;
-
-/** A chain is only as good as its first certificate to expire. */
-export function firstExpiryMs(pem: string): number {
-  const all = pem.match(CERTIFICATES) ?? [pem];
-  return Math.min(...all.map((one) => new X509Certificate(one).validToDate.getTime()));
 }
 
 function createCrlLoader(file: NamedFile, owner: TlsDependencies): () => ReadonlySet<string> {

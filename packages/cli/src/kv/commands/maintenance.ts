@@ -1,5 +1,10 @@
 /** `sagong kv alarm`, `defrag`, `move-leader` and `downgrade`: maintenance of a cluster. */
-import { AlarmAction, DowngradeAction, MaintenanceService } from "@sagong/kv/client";
+import {
+  AlarmAction,
+  DowngradeAction,
+  MaintenanceService,
+  MonitorService,
+} from "@sagong/kv/client";
 import type { Command as Program } from "commander";
 import { errorMessage } from "../error-message.ts";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
@@ -28,6 +33,18 @@ export function addMaintenanceCommands(program: Program, withSession: WithSessio
     usage: "<member id>",
     examples: ["move-leader 8211f1d0f64f3269"],
     run: moveLeader,
+  });
+  addCommand(program, withSession, {
+    name: "forget-backup",
+    summary: "end the alert for a backup that was ended for good",
+    description:
+      "Make the store forget its continuous backup, so that it is no longer late. No file is deleted.",
+    examples: ["forget-backup"],
+    run: async (session, words) => {
+      expectWords(words, 0, "forget-backup command accepts no arguments");
+      const sentence = "The store has forgotten its backup, until one reports again";
+      await session.do(sentence, MonitorService.methods.reportBackup, { revision: 0 });
+    },
   });
 }
 
