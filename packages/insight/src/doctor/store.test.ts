@@ -80,6 +80,15 @@ it.each<[string, MemberFacts, RegExp]>([
     member("c", { alarms: ["NOSPACE"], shortage: "other-files" }),
     /has room -> kv alarm disarm$/,
   ],
+  [
+    "a full disk under a nearly full quota",
+    member("c", {
+      alarms: ["NOSPACE"],
+      shortage: "quota",
+      disk: { availableBytes: 0, totalBytes: 100, stalledMs: 0 },
+    }),
+    /Its disk is full/,
+  ],
   ["damaged data", member("c", { alarms: ["CORRUPT"] }), /^problem: c has the alarm CORRUPT/],
 ])("diagnoseStore() judges %s", (_, third, expected) => {
   expect(complaints(third)).toMatch(expected);

@@ -195,7 +195,7 @@ function diagnoseAlarms(member: Answering, facts: StoreFacts): readonly Finding[
         "Revoke leases, or restart the members with a larger --max-old-space-size in NODE_OPTIONS";
       return problemFinding("alarms", `${message}. Its leases fill its heap`, fix);
     }
-    if (shortage === "quota")
+    if (shortage === "quota" && disk?.availableBytes !== 0)
       return problemFinding(
         "alarms",
         `${message}. It has reached its quota`,
