@@ -144,7 +144,7 @@ function rangeLine(response: RangeResponse): Pieces {
   );
   const pieces: Uint8Array[] = [];
   for (let at = 0; at < kvs.length; at += KEYS_PER_PIECE) {
-    const texts = kvs.slice(at, at + KEYS_PER_PIECE).map((kv) => goJson(keyValue(kv)));
+    const texts = kvs.slice(at, at + KEYS_PER_PIECE).map(keyValueText);
     pieces.push(Buffer.from(`${at === 0 ? "[" : ","}${texts.join(",")}`, "latin1"));
   }
   return [head, ...pieces, `]${tail}\n`];
@@ -162,16 +162,35 @@ function header(of: ResponseHeader | undefined): Fields | undefined {
   };
 }
 
-function keyValue(kv: KeyValue | undefined): Fields | undefined {
-  if (!kv) return undefined;
-  return {
-    key: omitEmpty(kv.key),
-    create_revision: omitEmpty(kv.createRevision),
-    mod_revision: omitEmpty(kv.modRevision),
-    version: omitEmpty(kv.version),
-    value: omitEmpty(kv.value),
-    lease: omitEmpty(kv.lease),
-  };
+function keyValue(kv: KeyValue | undefined): Verbatim | undefined {
+  return kv && new Verbatim(keyValueText(kv));
+}
+
+/** Needs no object, because a range may have millions of pairs. */
+function keyValueText({
+  key,
+  createRevision,
+  modRevision,
+  version,
+  value,
+  lease,
+}: KeyValue): string {
+  let text = key.length > 0 ? `"key":"${key.toBase64()}"` : "";
+  if (createRevision !== 0) text += `${text && ","}"create_revision":${createRevision}`;
+  if (modRevision !== 0) text += `${text && ","}"mod_revision":${modRevision}`;
+  if (version !== 0) text += `${text && ","}"version":${version}`;
+  if (value.length > 0) text += `${text && ","}"value":"${value.toBase64()}"`;
+  if (lease !== 0n) text += `${text && ","}"lease":${lease}`;
+  return `{${text}}`;
+}
+
+/** Text that is JSON already. */
+class Verbatim {
+  readonly text: string;
+
+  constructor(text: string) {
+    this.text = text;
+  }
 }
 
 function range(response: RangeResponse): Fields {
@@ -288,6 +307,7 @@ type GoJson =
   | null
   | undefined
   | Uint8Array
+  | Verbatim
   | readonly GoJson[]
   | { readonly [name: string]: GoJson };
 
@@ -297,6 +317,7 @@ function goJson(value: GoJson): string {
   if (typeof value === "string") return goJsonString(value);
   if (typeof value !== "object") return String(value);
   if (value instanceof Uint8Array) return `"${value.toBase64()}"`;
+  if (value instanceof Verbatim) return value.text;
   if (isList(value)) return `[${value.map(goJson).join(",")}]`;
   let fields = "";
   for (const name in value) {

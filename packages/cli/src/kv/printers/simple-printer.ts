@@ -19,12 +19,10 @@ export interface SimpleOptions {
 export function simplePrinter({ isHex }: SimpleOptions): Printer {
   const formatBytes = (bytes: Uint8Array): string | Uint8Array =>
     isHex ? escapedHex(bytes) : bytes;
-  const pair = ({ key, value }: KeyValue): Pieces => [
-    formatBytes(key),
-    "\n",
-    formatBytes(value),
-    "\n",
-  ];
+  const pair = ({ key, value }: KeyValue): Pieces =>
+    value.length === 0
+      ? [formatBytes(key), "\n\n"]
+      : [formatBytes(key), "\n", formatBytes(value), "\n"];
   const get = ({ response, show = "everything" }: Results["get"]): Pieces => {
     if (show === "count") return [`${response.count}\n`];
     if (show === "values") return response.kvs.flatMap(({ value }) => [formatBytes(value), "\n"]);
