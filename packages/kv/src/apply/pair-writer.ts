@@ -3,7 +3,7 @@
  * pair becomes a part of its own, without a copy.
  */
 import { EncodedMessage } from "@sagong/rpc/message";
-import { writeVarint } from "../mvcc/version-bytes.ts";
+import { type Version, versionBytesMax, writeVarint, writeVersion } from "../mvcc/version-bytes.ts";
 import { CHUNK_BYTES, type ChunkPool } from "./chunk-pool.ts";
 
 /** Size of the first chunk: most ranges are small. */
@@ -13,6 +13,10 @@ const COPIED_BYTES_MAX = 16 * 1024;
 /** Maximum length of a tag and a length field. */
 const FIELD_BYTES_MAX = 6;
 const LENGTH_SCRATCH = new Uint8Array(FIELD_BYTES_MAX);
+/** The length of such a pair can be filled in after the pair. */
+const ONE_BYTE_LENGTH_MAX = 127;
+/** Holds a longer pair until it is copied. */
+const PAIR_SCRATCH = new Uint8Array(1024);
 const NO_CHUNK = new Uint8Array(0);
 
 export class PairWriter {
@@ -38,14 +42,27 @@ export class PairWriter {
   /** Adds stored bytes, which never change. */
   add(tag: number, pair: Uint8Array): void {
     if (this.isForOnePair) return this.#addOnlyPair(tag, pair);
-    if (pair.length <= COPIED_BYTES_MAX) return this.addCopy(tag, pair);
+    if (pair.length <= COPIED_BYTES_MAX) return this.#addCopy(tag, pair);
     this.#open(tag, pair.length, 0);
     this.#endChunk();
     this.#parts.push(pair);
   }
 
-  /** Adds bytes that the caller may reuse. */
-  addCopy(tag: number, pair: Uint8Array): void {
+  /** Encodes a pair into the chunk. */
+  addVersion(tag: number, pair: Version): void {
+    const bytesMax = versionBytesMax(pair);
+    if (this.isForOnePair || bytesMax > ONE_BYTE_LENGTH_MAX) {
+      const into = bytesMax <= PAIR_SCRATCH.length ? PAIR_SCRATCH : new Uint8Array(bytesMax);
+      return this.#addCopy(tag, into.subarray(0, writeVersion(pair, into, 0)));
+    }
+    this.#open(tag, 0, bytesMax);
+    const start = this.#used;
+    this.#used = writeVersion(pair, this.#chunk, start);
+    this.#chunk[start - 1] = this.#used - start;
+    this.byteLength += this.#used - start;
+  }
+
+  #addCopy(tag: number, pair: Uint8Array): void {
     this.#open(tag, pair.length, pair.length);
     this.#chunk.set(pair, this.#used);
     this.#used += pair.length;

@@ -137,7 +137,7 @@ describe("openRange()", () => {
 
   it("returns keys that are longer than a chunk", () => {
     const fixture = new StateFixture();
-    const sizes = [2_000, 20_000, 100_000];
+    const sizes = [70, 120, 2_000, 20_000, 100_000];
     for (const size of sizes) fixture.put("k".repeat(size), "value");
     const { kvs } = decodeAnswer(fixture, rangeRequest("k", { ...ALL, keysOnly: true }));
     expect(kvs.map((kv) => kv.key.length)).toEqual(sizes);

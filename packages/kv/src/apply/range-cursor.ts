@@ -29,7 +29,7 @@ import type { IndexEntry } from "../mvcc/keys/index-entry.ts";
 import { isSingleKey, type KeyRange, keyRange, subtractRange } from "../mvcc/key-range.ts";
 import type { MvccStore } from "../mvcc/mvcc-store.ts";
 import type { Revision } from "../mvcc/revision.ts";
-import { type Version, versionBytesMax, writeVersion } from "../mvcc/version-bytes.ts";
+import { type Version, versionBytesMax } from "../mvcc/version-bytes.ts";
 import type { ChunkPool } from "./chunk-pool.ts";
 import { KeySorter, type Rank } from "./key-sorter.ts";
 import { PairWriter } from "./pair-writer.ts";
@@ -59,8 +59,6 @@ const STEP_KEYS = 256;
 const STEP_BYTES = 256 * 1024;
 /** Bytes that one wait for the disk fetches. Each wait lasts until all earlier fetches have begun. */
 const WAIT_BYTES = 8 * STEP_BYTES;
-/** Holds a pair without its value until it is copied. Longer keys get memory of their own. */
-const SCRATCH = new Uint8Array(1024);
 
 /** Throws `StoreError`. `pool` lends memory for the answer. */
 export function openRange(
@@ -343,10 +341,8 @@ export class RangeCursor {
     this.#taken++;
     if (!this.#request.keysOnly) return this.#writer.add(this.#tag, this.#bytesAt(entry));
     const head = withoutValue(entry);
-    const bytesMax = versionBytesMax(head);
-    const into = bytesMax <= SCRATCH.length ? SCRATCH : new Uint8Array(bytesMax);
-    this.#writer.addCopy(this.#tag, into.subarray(0, writeVersion(head, into, 0)));
-    this.#stepBytes += bytesMax;
+    this.#writer.addVersion(this.#tag, head);
+    this.#stepBytes += versionBytesMax(head);
   }
 
   #bytesAt(entry: IndexEntry): Uint8Array {

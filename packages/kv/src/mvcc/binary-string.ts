@@ -3,6 +3,8 @@
  * hashes them natively. Their order is the order of the bytes.
  */
 const CHUNK = 4_096;
+/** A loop writes this many characters faster than a call of Node. */
+const LOOP_BYTES_MAX = 48;
 
 interface NativeMethods {
   readonly latin1Slice?: (this: Uint8Array, start: number, end: number) => string;
@@ -39,8 +41,8 @@ export function fromBinaryString(text: string): Uint8Array {
 
 /** `into` must have room for the text. Returns the offset after the text. */
 export function writeBinaryString(text: string, into: Uint8Array, at: number): number {
-  if (nativeWrite) nativeWrite.call(into, text, at, text.length);
-  else into.set(fromBinaryString(text), at);
+  if (nativeWrite && text.length > LOOP_BYTES_MAX) nativeWrite.call(into, text, at, text.length);
+  else for (let i = 0; i < text.length; i++) into[at + i] = text.charCodeAt(i);
   return at + text.length;
 }
 
