@@ -45,13 +45,15 @@ export function* visitRetainedVersions(
 ): Steps<void, Wait> {
   let bytes = 0;
   let next = from;
+  let previous: VersionSource | undefined;
   for (;;) {
-    // Read again after each pause, because a clean-up may have merged blocks.
+    // Search again after each pause, because a clean-up may have merged blocks.
     const source = yield* store.log.reads.read(
-      () => store.log.blockFrom(next),
+      () => store.log.blockFrom(next, previous),
       () => store.log.wantFrom(next, STEP_BYTES),
     );
     if (source === undefined) return;
+    previous = source;
     for (let i = 0; i < source.count; i++) {
       const revision = source.revisionAt(i);
       const { main, sub } = revision;

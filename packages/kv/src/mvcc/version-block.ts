@@ -148,8 +148,9 @@ export class VersionBlock extends BlockTable implements VersionSource {
   }
 
   at(position: number): Uint8Array {
-    this.check(position);
-    return this.uncheckedAt(position);
+    const version = this.uncheckedAt(position);
+    this.check(position, version);
+    return version;
   }
 
   uncheckedAt(position: number): Uint8Array {
@@ -157,10 +158,10 @@ export class VersionBlock extends BlockTable implements VersionSource {
   }
 
   /** Throws `DamagedDatabaseError` if the version is damaged. */
-  check(position: number): void {
+  check(position: number, version?: Uint8Array): void {
     const checked = this.#checked;
     if (checked === undefined || checked[position] === 1) return;
-    this.checkVersion(position, this.uncheckedAt(position));
+    this.checkVersion(position, version ?? this.uncheckedAt(position));
     checked[position] = 1;
   }
 }

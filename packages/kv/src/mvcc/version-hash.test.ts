@@ -1,6 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { DeleteRangeRequest, PutRequest, type RequestOp, TxnRequest } from "../gen/rpc.ts";
 import { StateFixture, text } from "../testing/state-fixture.ts";
+import { hashAsEtcd } from "./hash-store.ts";
+import { runAll } from "./steps.ts";
+import { STORE_LIMITS } from "./store-limits.ts";
 
 const putOp = (key: string, value: string): RequestOp => ({
   request: {
@@ -100,4 +103,14 @@ describe("MvccStore.hashKv()", () => {
     expect(fixture.hashKv(6)).toBe(1947802976);
     expect(fixture.hashKv(7)).toBe(3040025789);
   });
+});
+
+it("reads each block once for a hash", () => {
+  const written = new StateFixture(undefined, { ...STORE_LIMITS, heldBytesMax: 0 });
+  for (let i = 0; i < 200; i++) written.put(`key ${i}`, "x".repeat(1_000));
+  written.backend.commit();
+  const { store } = written.reopen();
+  const before = store.log.readBytes;
+  runAll(hashAsEtcd(store, 0, undefined));
+  expect(store.log.readBytes - before).toBe(store.log.directory.bytes);
 });

@@ -21,7 +21,7 @@ import type { DiskReads } from "./disk-reads.ts";
 import { blockKey, compareRevisions, type Revision } from "./revision.ts";
 import { STORE_LIMITS, type StoreLimits } from "./store-limits.ts";
 import { BlockArena, openBlockFor, SMALL_BYTES, UnfinishedBlock } from "./unfinished-block.ts";
-import type { VersionBlock, VersionSource } from "./version-block.ts";
+import { VersionBlock, type VersionSource } from "./version-block.ts";
 import { type Version, versionBytesMax } from "./version-bytes.ts";
 
 /** The position of a version. Its bytes can be read from `source` without another lookup. */
@@ -225,10 +225,15 @@ export class VersionLog implements DeferredWriter {
 
   /**
    * Returns the block that contains `from`, or else the next block. Returns undefined after the
-   * last block. Used for one-off scans, so the blocks that it reads are not cached.
+   * last block. Used for one-off scans, so the blocks that it reads are not cached. The search
+   * begins in the scan's `previous` block, which is not read again unless it has changed.
    */
-  blockFrom(from: Revision): VersionSource | undefined {
-    for (const source of this.#blocksFrom(from, (one) => this.heldBlock(one) ?? this.read(one))) {
+  blockFrom(from: Revision, previous?: VersionSource): VersionSource | undefined {
+    const read = (entry: BlockEntry): VersionBlock =>
+      previous instanceof VersionBlock && isBlockOf(entry, previous)
+        ? previous
+        : (this.heldBlock(entry) ?? this.read(entry));
+    for (const source of this.#blocksFrom(from, read)) {
       if (compareRevisions(source.revisionAt(source.count - 1), from) >= 0) return source;
     }
     return undefined;
@@ -298,6 +303,10 @@ export class VersionLog implements DeferredWriter {
   peek(entry: BlockEntry): VersionBlock {
     return this.heldBlock(entry) ?? this.reads.peek(new BlockPiece(this.#backend, entry));
   }
+}
+
+function isBlockOf({ first, checksum }: BlockEntry, block: VersionBlock): boolean {
+  return compareRevisions(first, block.first) === 0 && checksum === block.checksum;
 }
 
 /** Returns the position of the first version at or after a revision. */
