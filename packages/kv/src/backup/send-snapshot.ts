@@ -1,7 +1,7 @@
 /**
- * Implements Maintenance.Snapshot: sends the store as an etcd database file in messages of 32 KiB,
- * and the file's SHA-256 in the last message. The first message carries the response header from
- * when the snapshot was taken.
+ * Implements Maintenance.Snapshot: sends the store as an etcd database file, and the file's
+ * SHA-256 in the last message. The first message carries the response header from when the snapshot
+ * was taken.
  */
 import { createHash } from "node:crypto";
 import { type Clock, ETCD_API_VERSION } from "@sagong/base";
@@ -17,8 +17,8 @@ interface SnapshotStreamsOptions extends SnapshotState {
   readonly onSent?: (seconds: number) => void;
 }
 
-/** Size of a message, as in etcd. A multiple of the page size. */
-const CHUNK_BYTES = 32 * 1024;
+/** A multiple of the page size. etcd sends 32 KiB, but each message costs time at both ends. */
+const MESSAGE_BYTES_MAX = 256 * 1024;
 /** Maximum number of concurrent snapshots. Each one reads the whole store twice. */
 const STREAMS_MAX = 4;
 /**
@@ -51,7 +51,7 @@ export class SnapshotStreams {
       const version = ETCD_API_VERSION;
       let remainingBytes = plan.sizeBytes;
       let first: ResponseHeader | undefined = header(snapshot.revision);
-      for await (const blob of rechunk(writeDatabase(snapshot.buckets, plan))) {
+      for await (const blob of limitLength(writeDatabase(snapshot.buckets, plan))) {
         hash.update(blob);
         remainingBytes -= blob.length;
         timer.cancel();
@@ -70,20 +70,9 @@ export class SnapshotStreams {
   }
 }
 
-async function* rechunk(parts: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  let chunk = new Uint8Array(CHUNK_BYTES);
-  let used = 0;
+async function* limitLength(parts: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   for await (const part of parts) {
-    for (let at = 0; at < part.length;) {
-      const taken = part.subarray(at, at + CHUNK_BYTES - used);
-      chunk.set(taken, used);
-      at += taken.length;
-      used += taken.length;
-      if (used < CHUNK_BYTES) continue;
-      yield chunk;
-      chunk = new Uint8Array(CHUNK_BYTES);
-      used = 0;
-    }
+    for (let at = 0; at < part.length; at += MESSAGE_BYTES_MAX)
+      yield part.subarray(at, at + MESSAGE_BYTES_MAX);
   }
-  if (used > 0) yield chunk.subarray(0, used);
 }

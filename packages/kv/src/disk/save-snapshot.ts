@@ -5,8 +5,8 @@ import { replaceFileDurably, writeAll } from "@sagong/base/real";
 import type { SnapshotResponse } from "../gen/rpc.ts";
 
 const HASH_BYTES = 32;
-/** Messages per write. Each has 32 KiB, and each write waits for another thread. */
-const MESSAGES_PER_WRITE = 32;
+/** Each write waits for another thread, so it collects several messages. */
+const WRITE_BYTES = 1024 * 1024;
 
 /**
  * Resolves with the file's size when the file is complete and on disk. Until then, the data is in
@@ -29,7 +29,8 @@ export async function saveSnapshot(
     for await (const { blob } of messages) {
       hash.update(last);
       last = blob;
-      if (blobs.push(blob) === MESSAGES_PER_WRITE) await write();
+      blobs.push(blob);
+      if (totalByteLength(blobs) >= WRITE_BYTES) await write();
     }
     if (blobs.length > 0) await write();
     const actual = hash.digest();

@@ -22,7 +22,7 @@ import {
  * the tree would never end in a root.
  */
 const BRANCH_ELEMENTS_MIN = 2;
-const SLAB_BYTES = 16 * PAGE_BYTES;
+const SLAB_BYTES = 64 * PAGE_BYTES;
 
 interface TreeWriterOptions {
   /** Id of the first page to write. */
