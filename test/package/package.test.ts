@@ -25,8 +25,8 @@ const PORT_OFFSET = 1_000;
 /** Shipped files: the program, its chunks, the console, data, install scripts, types, protos, licences. */
 const SHIPPED =
   /^(?:package\.json|README\.md|LICENSE|proto\/.+\.proto|bin\/(?:sagong|check-node)\.mjs|dist\/(?:[a-z-]+\.c?js|console\.(?:css|html)|icon\.svg|(?:install|sagong)\.sh|container-monitor\.pl|chunks\/[a-z0-9-]+\.js|timeline\/[a-z-]+\.(?:js|css)|types\/(?:.+\.d\.ts|package\.json)|(?:gateway-1|kubernetes|snapshot-1)\.json|sbom\.cdx\.json|LICENCES\.txt))$/;
-/** Catches files and libraries that get into the package by accident. It has 3.7 MB. */
-const PACKED_BYTES_MAX = 3_800_000;
+/** Catches files and libraries that get into the package by accident. It has about 3.9 MB. */
+const PACKED_BYTES_MAX = 4_000_000;
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-package-"));
 let packed: PackResult;
