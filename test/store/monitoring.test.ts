@@ -56,6 +56,7 @@ describe.skipIf(missing.length > 0)("docs/store/monitoring.md", () => {
   const shell = (code: string): Promise<Outcome> =>
     run("bash", ["-ec", `. sagong-store/admin/env 2>/dev/null\n${code}`], {
       cwd: folder,
+      timeoutMs: WAIT_MS,
       env: { PATH: `${folder}/bin:${process.env["PATH"]}`, ETCDCTL_COMMAND_TIMEOUT: "10s" },
     });
 
@@ -116,7 +117,7 @@ describe.skipIf(missing.length > 0)("docs/store/monitoring.md", () => {
     disk = new LoopDisk(folder);
     await disk.create("ext4", 400 * MIB);
     const setup = await run(SAGONG, ["store", "setup", ...HOSTS], { cwd: folder });
-    expect(setup).toMatchObject({ code: 0 });
+    if (setup.code !== 0) throw new Error(setup.stderr);
     const [first = "", second = "", third = ""] = HOSTS;
     members = [
       memberOf(folder, first, folder),
@@ -145,9 +146,9 @@ describe.skipIf(missing.length > 0)("docs/store/monitoring.md", () => {
         "web.listen-address": `127.0.0.1:${port}`,
       },
     );
-    await retryUntil("all members are scraped", WAIT_MS, async () =>
-      expect(await valuesOf("up")).toEqual([1, 1, 1]),
-    );
+    await retryUntil("all members are scraped", WAIT_MS, async () => {
+      if ((await valuesOf("up == 1")).length < HOSTS.length) throw new Error(server.output);
+    });
   });
 
   afterAll(async () => {
@@ -201,7 +202,8 @@ describe.skipIf(missing.length > 0)("docs/store/monitoring.md", () => {
     await retryUntil("the backup has reported for longer than the limit", WAIT_MS, async () => {
       const metric = "sagong_store_backup_timestamp_seconds";
       const [span] = await valuesOf(`max(${metric} - min_over_time(${metric}[5m]))`);
-      expect(span, backup.output).toBeGreaterThan(35);
+      if (!span) throw new Error(backup.output);
+      expect(span).toBeGreaterThan(35);
     });
     expect(
       await valuesOf('count_over_time(ALERTS{alertname="SagongStoreBackupLate"}[5m])'),

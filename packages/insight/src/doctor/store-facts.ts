@@ -1,4 +1,4 @@
-/** What the members of a store have told `sagong doctor`, and the limits that it shares with the alerts. */
+/** The facts that `sagong doctor` gets from a store, and the limits that it shares with the alerts. */
 
 export const QUOTA_USED_MAX = 0.8;
 export const DISK_AVAILABLE_MIN = 0.1;
@@ -48,7 +48,7 @@ export interface MemberStatus {
   readonly sizeBytes: number;
   /** Missing if there is none, and before etcd 3.6. */
   readonly quotaBytes?: number | undefined;
-  /** What has run out, if the member has the alarm NOSPACE. */
+  /** The resource that has run out, if the member has the alarm NOSPACE. */
   readonly shortage?: "quota" | "heap" | "disk" | "other-files" | undefined;
   /** False for etcd and Sagong 0.3, which tell of neither disk nor backup. */
   readonly isInspected: boolean;

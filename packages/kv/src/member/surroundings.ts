@@ -44,7 +44,7 @@ export interface MemberDependencies {
   readonly isServing: () => boolean;
   /** The keys for login tokens if `config.authToken` is jwt. */
   readonly jwtKeys?: JwtKeys | undefined;
-  /** When the certificates in use expire. Default: there are none. */
+  /** The ends of the certificates in use. Default: there are none. */
   readonly certificates?: () => readonly CertificateExpiry[];
   /** The etcd of `config.follow`. The caller closes it. */
   readonly source?: EtcdSource | undefined;

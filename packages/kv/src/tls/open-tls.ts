@@ -28,7 +28,7 @@ export interface OpenTls {
   readonly server: ServerTls;
   /** The client side. It is used only between peers, which are clients and servers of each other. */
   readonly channel: NonNullable<ChannelOptions["tls"]>;
-  /** When the files in use expire. Self-signed certificates are left out, because they renew themselves. */
+  /** The ends of the files in use. Self-signed certificates are left out, because they renew themselves. */
   expiries(): readonly CertificateExpiry[];
 }
 
