@@ -24,7 +24,7 @@ await runNamedScript("verify", {
   "move-from-etcd":
     "a running kube-apiserver moves from etcd to our store, with a writer and watchers",
   "replace-etcd":
-    "our store starts on the folders of kubeadm's etcd under kube-apiserver (Linux, root)",
+    "kubelets replace kubeadm's etcd with our image, and kubeadm upgrades (Linux, root)",
   "compare-kube-apiserver": "kube-apiserver and ours on one store: both read the same objects",
   "compare-podman": "the Compose projects of test/compose under Podman (Linux, root)",
   "compare-races": "many writers at once, and warnings, on kube-apiserver and on ours",

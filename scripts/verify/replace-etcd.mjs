@@ -1,88 +1,94 @@
 // @ts-check
 /**
- * `npm run verify -- replace-etcd`: three members of etcd under a real kube-apiserver are stopped
- * while clients write, and ours start on their folders. Each round ends with the way back to etcd.
- * The steps are those of docs/store/replace-etcd.md.
+ * `npm run verify -- replace-etcd`: kubeadm creates three control planes, and their kubelets replace
+ * etcd with our image while clients write. Then the leader is killed, a node joins again, and
+ * Kubernetes and the store are upgraded. The steps are those of docs/store/replace-etcd.md.
  */
 import { once } from "node:events";
-import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { Agent, request } from "node:https";
 import { tmpdir } from "node:os";
-import { resolve } from "node:path";
+import { basename, resolve } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { SAGONG_VERSION, seededRandom } from "@sagong/base";
 import { exitWithUsageError, readCommandLine } from "../lib/command-line.mjs";
-import { prepare, root } from "../lib/prepare.mjs";
 import { runInNamespaces } from "../lib/run-in-namespaces.mjs";
+import { KubeadmEtcd } from "./compare/kubeadm-etcd.mjs";
+import { KubeadmMachine } from "./compare/kubeadm-machine.mjs";
 
-const HELP = `npm run verify -- replace-etcd --kubeadm FILE [flags]
+const HELP = `npm run verify -- replace-etcd --image FILE --from FOLDER --to FOLDER [flags]
 
-  Needs Linux, root, ip, curl, and the kube-apiserver of \`npm run tools\`.
+  Needs Linux with cgroup v1, root, and the containerd, runc, CNI plug-ins and busybox of \`npm run tools\`.
 
-  --kubeadm FILE   writes the certificates and etcd's arguments
-  --etcd FOLDER    has etcd, etcdctl and, from 3.5 on, etcdutl (default: /usr/bin)
-  --rounds N       default: 10
-  --seed N         draws the moments and the order of the stops (default: 1)
-  --no-build       use the existing bundle`;
+  --image FILE     the store's image, from \`npm run release\`
+  --from FOLDER    has kubeadm, kubelet and the control plane, as conda-forge's kubernetes-server
+  --to FOLDER      the same for the release to upgrade to, and kubectl
+  --etcd FOLDER    has etcd 3.5.11 or later, etcdctl and etcdutl (default: /usr/bin)
+  --rounds N       takeovers, with the way back to etcd between them (default: 5)
+  --seed N         draws the moments and the order of the stops (default: 1)`;
 
 const PATH = "/api/v1/namespaces/default/configmaps";
-const WRITERS = 8;
+const OURS = `localhost/sagong/etcd:${SAGONG_VERSION}`;
+const WRITE_GAP_MS = 100;
 const REQUEST_LIMIT_MS = 5_000;
-const LOAD_MS_MAX = 1_500;
+const LOAD_MS_MAX = 5_000;
 const DAMAGED = "kill -9 and a damaged log";
-/** The ways to stop etcd: the signal, the longest time between two members, and whether ours starts at once. */
+/** The ways to stop etcd: the signal, if the kubelet does not send it, and the longest time between two members. */
 const STOPS = /** @type {const} */ ([
-  { name: "kill -9 at once", signal: "SIGKILL", gapMsMax: 0, isRolling: false },
-  { name: "kill -9 in turn", signal: "SIGKILL", gapMsMax: 400, isRolling: false },
-  { name: "kill -9 and replace in turn", signal: "SIGKILL", gapMsMax: 3_000, isRolling: true },
-  { name: "SIGTERM", signal: "SIGTERM", gapMsMax: 0, isRolling: false },
-  { name: DAMAGED, signal: "SIGKILL", gapMsMax: 0, isRolling: false },
+  { name: "edit the manifests at once", signal: undefined, gapMsMax: 0 },
+  { name: DAMAGED, signal: "SIGKILL", gapMsMax: 0 },
+  { name: "kill -9 at once", signal: "SIGKILL", gapMsMax: 0 },
+  { name: "edit the manifests in turn", signal: undefined, gapMsMax: 60_000 },
+  { name: "kill -9 in turn", signal: "SIGKILL", gapMsMax: 6_000 },
 ]);
 
 const { flags } = readCommandLine(HELP, {
-  kubeadm: { type: "string" },
+  image: { type: "string" },
+  from: { type: "string" },
+  to: { type: "string" },
   etcd: { type: "string", default: "/usr/bin" },
-  rounds: { type: "string", default: "10" },
+  rounds: { type: "string", default: "5" },
   seed: { type: "string", default: "1" },
-  "no-build": { type: "boolean" },
 });
-if (flags.kubeadm === undefined) exitWithUsageError("expected --kubeadm");
+if (!flags.image || !flags.from || !flags.to)
+  exitWithUsageError("expected --image, --from and --to");
 const [rounds, seed] = [Number(flags.rounds), Number(flags.seed)];
 if (!(rounds > 0) || !Number.isSafeInteger(seed)) {
   exitWithUsageError(`--rounds is ${flags.rounds} and --seed is ${flags.seed}, expected numbers`);
 }
+const folder = (process.env["REPLACE_ETCD_FOLDER"] ??= mkdtempSync(`${tmpdir()}/sagong-replace-`));
 if (process.pid !== 1) {
-  if (!flags["no-build"]) prepare();
-  process.exit(await runInNamespaces([fileURLToPath(import.meta.url), ...process.argv.slice(2)]));
+  const code = await runInNamespaces([fileURLToPath(import.meta.url), ...process.argv.slice(2)]);
+  KubeadmMachine.removeCgroups(basename(folder));
+  if (code === 0) rmSync(folder, { recursive: true });
+  else console.log(`The logs are in ${folder}/cp*/log`);
+  process.exit(code);
 }
 process.once("disconnect", () => process.exit(2));
-const { seededRandom } = await import("@sagong/base");
-const { KubeadmEtcd } = await import("./compare/kubeadm-etcd.mjs");
-const { KubeApiServer } = await import("./compare/kube-apiserver.mjs");
 
 const random = seededRandom(seed);
 /** @param {number} max */
 const draw = (max) => random.nextUint32() % (max + 1);
-const folder = mkdtempSync(`${tmpdir()}/sagong-replace-`);
-const ours = `${folder}/etcd`;
-symlinkSync(`${root}bin/sagong.mjs`, ours);
 const cluster = new KubeadmEtcd({
   folder,
-  kubeadm: resolve(flags.kubeadm),
+  from: resolve(flags.from),
+  to: resolve(flags.to),
   tools: resolve(flags.etcd),
+  archive: resolve(flags.image),
 });
-const server = new KubeApiServer(`${folder}/api`);
 const agent = new Agent({ keepAlive: true });
 /** The resource version of each acknowledged object. @type {Map<string, string>} */
 const acknowledged = new Map();
 let sent = 0;
 
-/** @param {object} [body] */
-async function send(body) {
-  const headers = { ...server.headers, "content-type": "application/json" };
+/** @param {KubeadmMachine} member @param {object} [body] */
+async function send({ address }, body) {
+  const headers = { "content-type": "application/json" };
   const how = body ? { method: "POST", signal: AbortSignal.timeout(REQUEST_LIMIT_MS) } : {};
-  const asked = request(`${server.url}${PATH}`, { ...server.options, agent, headers, ...how });
+  const url = `https://${address}:6443${PATH}`;
+  const asked = request(url, { ...cluster.credentials, agent, headers, ...how });
   asked.end(body && JSON.stringify(body));
   const [answer] = await once(asked, "response");
   const content = await text(answer);
@@ -90,87 +96,116 @@ async function send(body) {
   return JSON.parse(content);
 }
 
-async function create() {
-  const { metadata } = await send({
+/** @param {KubeadmMachine} member */
+async function create(member) {
+  const { metadata } = await send(member, {
     metadata: { name: `c-${sent++}` },
     data: { a: "x".repeat(draw(3_000)) },
   });
   acknowledged.set(metadata.name, metadata.resourceVersion);
 }
 
-/** Resolves with the result of `action`, during which clients write. @template T @param {() => Promise<T>} action */
-async function underLoad(action) {
-  let isOver = false;
-  const writers = Array.from({ length: WRITERS }, async () => {
-    // A failed write was not acknowledged, so it may or may not exist.
-    for (; !isOver;) await create().catch(() => sleep(500));
+/**
+ * Runs `action` while a client writes to each API server. Then each pod must be ready with `image`,
+ * and each member must have all acknowledged objects.
+ * @param {string} name @param {() => Promise<unknown>} action
+ */
+async function step(name, action, image = OURS) {
+  const startMs = performance.now();
+  const writes = { isOver: false, lastMs: startMs, pauseMs: 0 };
+  const writers = cluster.onAll(async (member) => {
+    for (; !writes.isOver; await sleep(WRITE_GAP_MS)) {
+      // A failed write was not acknowledged, so it may or may not exist.
+      const [{ status }] = await Promise.allSettled([create(member)]);
+      if (status === "rejected") continue;
+      writes.pauseMs = Math.max(writes.pauseMs, performance.now() - writes.lastMs);
+      writes.lastMs = performance.now();
+    }
   });
-  try {
-    return await action();
-  } finally {
-    isOver = true;
-    await Promise.all(writers);
-  }
-}
-
-/** Resolves with the messages of the members that refused. @param {(typeof STOPS)[number]} stop */
-async function replace({ name, signal, gapMsMax, isRolling }) {
-  await cluster.retry(create);
   await sleep(draw(LOAD_MS_MAX));
-  await Promise.all(
-    cluster.members.map(async (member) => {
-      await sleep(draw(2 * gapMsMax));
-      await cluster.stop(member, signal);
-      if (isRolling) cluster.start(member, ours);
-    }),
+  await action();
+  const restarts = await cluster.onAll((member) => cluster.waitForPod(member, image));
+  await cluster.onAll((member) => cluster.retry(() => create(member)));
+  writes.isOver = true;
+  await writers;
+  const missing = await countMissing();
+  await cluster.checkEqualHashes();
+  const [seconds, pause] = [performance.now() - startMs, writes.pauseMs].map((ms) => ms / 1_000);
+  console.log(
+    `${name}: ${missing} of ${acknowledged.size} writes missing; longest pause ${pause?.toFixed(1)} s; ` +
+      `restarts ${restarts.join(", ")}; ${seconds?.toFixed(0)} s`,
   );
-  if (name === DAMAGED) cluster.damageLog(draw(cluster.members.length - 1));
-  if (!isRolling) for (const member of cluster.members) cluster.start(member, ours);
-  const refusals = await cluster.waitUntilReady();
-  if (refusals.length === 0) await cluster.retry(create);
-  return refusals;
+  if (missing > 0) process.exit(1);
 }
 
-/** Counts the acknowledged objects that the API server or a member lacks. */
+/** Counts the acknowledged objects that an API server or a member lacks. */
 async function countMissing() {
-  const { items } = await cluster.retry(() => send());
-  const views = [
-    new Map(
-      items.map((/** @type {any} */ { metadata }) => [metadata.name, metadata.resourceVersion]),
-    ),
-    ...(await Promise.all(
-      cluster.members.map((member) =>
-        cluster.readRevisions(member, "/registry/configmaps/default/"),
+  const views = await cluster.onAll(async (member) => {
+    const { items } = await cluster.retry(() => send(member));
+    return [
+      new Map(
+        items.map((/** @type {any} */ { metadata }) => [metadata.name, metadata.resourceVersion]),
       ),
-    )),
-  ];
+      await cluster.readRevisions(member, "/registry/configmaps/default/"),
+    ];
+  });
   return [...acknowledged].filter(([name, version]) =>
-    views.some((view) => view.get(name) !== version),
+    views.flat().some((view) => view.get(name) !== version),
   ).length;
 }
 
-const counts = { tookOver: 0, refused: 0, missing: 0 };
-await cluster.create();
-await server.start({ binary: `${root}.tools/kube-apiserver`, ...cluster.apiServerOptions });
-for (let round = 0; round < rounds && counts.missing === 0; round++) {
-  const stop = STOPS[round % STOPS.length] ?? STOPS[0];
-  const refusals = await underLoad(() => replace(stop));
-  const tails = cluster.members.map(
-    ({ output }) => /took over .*?logEntries\W+(\d+)/.exec(output)?.[1] ?? "-",
-  );
-  for (const refusal of refusals) console.log(refusal);
-  // The advice of a refusal: the member gets its data from the others.
-  if (refusals.length > 0) await cluster.refillRefused(ours);
-  counts[refusals.length > 0 ? "refused" : "tookOver"]++;
-  counts.missing = await countMissing();
-  await cluster.checkEqualHashes();
-  console.log(
-    `${stop.name}: ${counts.missing} of ${acknowledged.size} writes missing; entries only in the logs: ${tails.join(", ")}`,
-  );
-  if (round + 1 < rounds) await cluster.goBackToEtcd();
+/** @param {(typeof STOPS)[number]} stop */
+async function takeOver({ name, signal, gapMsMax }) {
+  await cluster.configureImage(OURS);
+  const damaged = name === DAMAGED ? cluster.members[draw(2)] : undefined;
+  await cluster.onAll(async (member) => {
+    await sleep(draw(gapMsMax));
+    if (signal) await cluster.stop(member, signal);
+    if (member === damaged) cluster.damageLog(member);
+    cluster.start(member, OURS);
+  });
+  await cluster.onAll(async (member) => {
+    const line = await cluster.waitForTakeover(member);
+    if (line.includes("took over") === (member === damaged))
+      throw new Error(
+        `${member.name} should ${member === damaged ? "refuse" : "take over"}: ${line}`,
+      );
+    if (member === damaged) await cluster.refill(member);
+  });
 }
-await server.stop("SIGKILL");
-await Promise.all(cluster.members.map((member) => cluster.stop(member, "SIGKILL")));
-rmSync(folder, { recursive: true });
-console.log(`rounds that took over: ${counts.tookOver}, refused: ${counts.refused}`);
-process.exit(counts.missing === 0 && counts.tookOver > 0 ? 0 : 1);
+
+async function upgradeKubernetes() {
+  const readCertificates = () =>
+    cluster.onAll((member) => member.run("cat /etc/kubernetes/pki/etcd/server.crt"));
+  const before = await readCertificates();
+  await cluster.upgrade();
+  if ((await readCertificates()).some((certificate) => before.includes(certificate)))
+    throw new Error("kubeadm has not renewed the certificate of each member");
+}
+
+/** The same image gets another tag. @param {string} image */
+async function upgradeStore(image) {
+  await cluster.onAll((member) => member.run(`ctr -n k8s.io images tag ${OURS} ${image}`));
+  await cluster.configureImage(image);
+  for (const member of cluster.members) {
+    cluster.start(member, image);
+    await cluster.waitForPod(member, image);
+  }
+}
+
+await cluster.create(basename(folder));
+await step("kubeadm init and join", async () => {}, cluster.etcdImage);
+for (let round = 0; round < rounds; round++) {
+  const stop = STOPS[round % STOPS.length] ?? STOPS[0];
+  if (round > 0) await step("back to etcd", () => cluster.goBackToEtcd(), cluster.etcdImage);
+  await step(stop.name, () => takeOver(stop));
+}
+await step("kill -9 of the leader", async () => cluster.kill(await cluster.findLeader()));
+await step("kubeadm reset and join", async () => {
+  const member = cluster.members.at(-1) ?? cluster.first;
+  await cluster.reset(member);
+  await cluster.join(member);
+});
+await step("kubeadm upgrade", upgradeKubernetes);
+await step("a new image of the store", () => upgradeStore(`${OURS}-1`), `${OURS}-1`);
+process.exit(0);
