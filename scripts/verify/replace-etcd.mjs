@@ -31,7 +31,7 @@ const HELP = `npm run verify -- replace-etcd --image FILE --from FOLDER --to FOL
 
 const PATH = "/api/v1/namespaces/default/configmaps";
 const OURS = `localhost/sagong/etcd:${SAGONG_VERSION}`;
-const WRITE_GAP_MS = 100;
+const WRITE_GAP_MS = 200;
 const REQUEST_LIMIT_MS = 5_000;
 const LOAD_MS_MAX = 5_000;
 const DAMAGED = "kill -9 and a damaged log";
@@ -175,6 +175,10 @@ async function takeOver({ name, signal, gapMsMax }) {
 }
 
 async function upgradeKubernetes() {
+  const pki = "/etc/kubernetes/pki/etcd";
+  const tls = `--cacert=${pki}/ca.crt --cert=${pki}/healthcheck-client.crt --key=${pki}/healthcheck-client.key`;
+  const save = `sagong kv --endpoints=https://127.0.0.1:2379 ${tls} snapshot save /var/lib/etcd/before.db`;
+  await cluster.kubectl(`-n kube-system exec etcd-cp1 -- ${save}`);
   const readCertificates = () =>
     cluster.onAll((member) => member.run("cat /etc/kubernetes/pki/etcd/server.crt"));
   const before = await readCertificates();
