@@ -37,7 +37,7 @@ export class KubeadmEtcd {
     this.members = [this.first, ...[2, 3].map((i) => new KubeadmMachine(i, options.folder))];
   }
 
-  /** What a client of the API servers needs for TLS. */
+  /** The TLS options for a client of the API servers. */
   get credentials() {
     const config = readFileSync(`${this.first.folder}/kubernetes/admin.conf`, "utf8");
     const [ca, cert, key] = config.matchAll(/-data: (\S+)/g).map(([, data = ""]) => atob(data));
