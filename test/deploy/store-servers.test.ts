@@ -185,7 +185,7 @@ describe.skipIf(!hasSites() || !findTool("etcdctl"))(
       await retryUntil("the restored members serve", WAIT_MS, async () => {
         expect(await type("etcdctl get greeting --print-value-only")).toBe("hello\n");
       });
-      expect(await type("etcdctl auth status")).toContain("Status: true");
+      expect(await type("sagong kv auth status")).toContain("Status: true");
     });
 
     it("keeps its data under new authorities", async () => {
