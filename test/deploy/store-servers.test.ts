@@ -42,7 +42,7 @@ describe.skipIf(!hasSites() || !findTool("etcdctl"))(
       const section = text.split(/^## /m).find((one) => one.startsWith(`${heading}\n`)) ?? "";
       const steps = stepsOf(withServers(section));
       expect(steps).not.toEqual([]);
-      for (const step of steps) expect(await shell.runStep(step), step.code).toBe(step.shown);
+      for (const step of steps) expect(await shell.runStep(step)).toBe(step.shown);
       return steps.flatMap(({ code }) => code.trim().split("\n")).length;
     };
     const type = async (line: string): Promise<string> =>
