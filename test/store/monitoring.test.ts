@@ -57,7 +57,11 @@ describe.skipIf(missing.length > 0)("docs/store/monitoring.md", () => {
     run("bash", ["-ec", `. sagong-store/admin/env 2>/dev/null\n${code}`], {
       cwd: folder,
       timeoutMs: WAIT_MS,
-      env: { PATH: `${folder}/bin:${process.env["PATH"]}`, ETCDCTL_COMMAND_TIMEOUT: "10s" },
+      env: {
+        PATH: `${folder}/bin:${process.env["PATH"]}`,
+        ETCDCTL_COMMAND_TIMEOUT: "10s",
+        npm_command: "",
+      },
     });
 
   async function type(code: string): Promise<void> {
