@@ -37,6 +37,8 @@ const PROGRAMS = {
     "kube-controller-manager": "kube-controller-manager",
     "kube-scheduler": "kube-scheduler",
   },
+  "minio-server=2025.01.20.14.49.07": { minio: "minio" },
+  "seaweedfs=4.18": { weed: "weed" },
 };
 
 /**

@@ -5,6 +5,7 @@
  * @type {string[]}
  */
 export const JOURNEYS = [
+  "test/store/bucket-backup.test.ts",
   "test/compose/compose.test.ts",
   "test/why/failures.test.ts",
   "test/deploy/service.test.ts",

@@ -3,9 +3,11 @@
  * backup with the commands in docs/operate/backups.md.
  */
 import { once } from "node:events";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { readEnvironmentFile } from "@sagong/orchestrator/parts";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { ControlPlane, SAGONG, WAIT_MS } from "./support/control-plane.ts";
 import { hasMachines } from "../support/machines.ts";
+import { BackupProcess, hasBuckets, makeAgeKey, startBucket } from "../support/buckets.ts";
 import { findTool } from "../support/tools.ts";
 import { retryUntil } from "../support/until.ts";
 
@@ -125,3 +127,41 @@ describe.skipIf(!hasMachines() || findTool("kubectl") === undefined)("a lost con
     TEST_MS,
   );
 });
+
+it.skipIf(!hasMachines() || !hasBuckets() || findTool("kubectl") === undefined)(
+  "a control plane is rebuilt from the continuous backup in a bucket",
+  async () => {
+    const plane = await ControlPlane.open({ a: "10.32.0.1" });
+    onTestFinished(() => plane.close(), TEST_MS);
+    const machine = plane.machine("a");
+    await using bucket = await startBucket("minio", plane.folder("minio"), {
+      prefix: machine.prefix,
+    });
+    const { identity, recipient } = await makeAgeKey(plane.folder("backup.key"));
+    await plane.start("a", `init --node-name a ${KEPT_FLAGS}`);
+    const kubeconfig = plane.folder("old.kubeconfig");
+    await machine.runOrThrow(`cp ${plane.folder("a")}/kubeconfig ${kubeconfig}`);
+    await using backup = new BackupProcess(["s3://backups/shop", `--recipient=${recipient}`], {
+      env: { ...bucket.env, ...readEnvironmentFile(plane.folder("a")) },
+      prefix: machine.prefix,
+    });
+    await backup.waitFor("saved the whole store");
+    await plane.kubectl("a", "apply -f -", JSON.stringify(OBJECTS));
+    await plane.kubectl("a", "rollout status deployment/web");
+    await backup.end("SIGTERM");
+    await plane.destroy("a");
+
+    for (const [name, value] of Object.entries(bucket.env)) vi.stubEnv(name, value);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const line = `init --node-name a --restore-from s3://backups/shop --identity ${identity}`;
+    expect(await plane.start("a", line)).toContain("Kept from earlier starts: allow-privileged");
+    // The old kubeconfig works only with the old authority.
+    const kubectl = `${findTool("kubectl")} --kubeconfig ${kubeconfig}`;
+    await retryUntil("the workload runs", WAIT_MS, async () =>
+      expect(await machine.runOrThrow(`${kubectl} exec deployment/web -- printenv PASSWORD`)).toBe(
+        "kept",
+      ),
+    );
+  },
+  TEST_MS,
+);

@@ -12,6 +12,8 @@ const TIMEOUT_MS = 60_000;
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 
 export type Tool =
+  | "age"
+  | "age-keygen"
   | "buildah"
   | "chromium"
   | "docker-compose"
@@ -21,6 +23,7 @@ export type Tool =
   | "kube-apiserver"
   | "kube-controller-manager"
   | "kube-scheduler"
+  | "minio"
   | "newuidmap"
   | "openssl"
   | "pasta"
@@ -32,6 +35,7 @@ export type Tool =
   | "script"
   | "skopeo"
   | "slirp4netns"
+  | "weed"
   | "wirefilter"
   | "zsh"
   | `helm${"" | "-3"}`

@@ -1,6 +1,10 @@
 /** Parts of a cluster, for the command line. Not a public API. */
 export { waitUntil } from "./machine/control-plane-admin.ts";
-export { readBackupFlags } from "./backup/backup-archive.ts";
+export {
+  type MachineBackup,
+  readBackupFlags,
+  readMachineContents,
+} from "./backup/machine-backup.ts";
 export {
   ADMISSION_COMMAND,
   FIREWALL_ALLOW,

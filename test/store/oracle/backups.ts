@@ -3,6 +3,8 @@ import { errorText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import {
   continuousBackup,
+  type BackupSource,
+  folderStorage,
   readBackup,
   saveSnapshot,
   SnapshotContents,
@@ -44,7 +46,7 @@ export async function restoreSnapshot(
 
 export class RunningBackup {
   readonly #pair: ServerPair;
-  readonly #dir: string;
+  readonly #source: BackupSource;
   readonly #stopping = new AbortController();
 
   readonly #ended: Promise<void>;
@@ -60,7 +62,8 @@ export class RunningBackup {
 
   private constructor(pair: ServerPair) {
     this.#pair = pair;
-    this.#dir = join(pair.dir, "backup");
+    const storage = folderStorage(join(pair.dir, "backup"));
+    this.#source = { storage, signal: new AbortController().signal };
     const user = { name: ROOT, password: PASSWORD };
     const client = createEtcdClient(
       { endpoints: [pair.store.endpoint], user },
@@ -69,7 +72,8 @@ export class RunningBackup {
     const { signal } = this.#stopping;
     const tell = (text: string): void => void this.#told.push(text);
     const options = {
-      dir: this.#dir,
+      storage,
+      recipients: [],
       client,
       clock: realClock(),
       snapshotMs: SNAPSHOT_MS,
@@ -86,7 +90,7 @@ export class RunningBackup {
   async restore(): Promise<void> {
     await this.#waitUntilCaughtUp();
     await this.stop();
-    await withBackup(this.#dir, {}, (contents) => this.#pair.store.restore(contents));
+    await withBackup(this.#source, {}, (contents) => this.#pair.store.restore(contents));
   }
 
   async stop(): Promise<void> {
@@ -100,7 +104,7 @@ export class RunningBackup {
       countOnly: true,
     });
     await retryUntil(`the backup reaches revision ${header?.revision}`, LIMIT_MS, async () => {
-      const { revisions } = await readBackup(this.#dir);
+      const { revisions } = await readBackup(this.#source);
       const last = revisions.at(-1)?.to;
       if (last !== header?.revision)
         throw new Error(`it is at ${last}, and has said:\n${this.#told.join("\n")}`);

@@ -24,16 +24,17 @@ import {
 import { createProgram, parseIpAddress, parseArguments } from "../command-line.ts";
 import { addBackupFlags } from "../daemon/backup-flags.ts";
 import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.ts";
+import { identityOption } from "../daemon/identity-option.ts";
 import { addForgetFlag, applyKeptFlags } from "../daemon/kept-flags.ts";
 import { addProtectionFlags } from "../daemon/protection-flags.ts";
 import { addPublicPortsFlags } from "../daemon/public-ports-flag.ts";
+import { machineBackupOf, restoreAtOption, type RestoreFlags } from "../daemon/restore-flags.ts";
 import { addNodeFlags, runtimeChoice } from "../daemon/runtime-flags.ts";
 
-interface Flags extends MachineFlags {
+interface Flags extends MachineFlags, RestoreFlags {
   readonly advertiseAddress?: string;
   readonly dataDir: string;
   readonly service: boolean;
-  readonly restoreFrom?: string;
 }
 
 const EXAMPLES = `
@@ -71,12 +72,14 @@ export async function initCommand(args: readonly string[], io: Io): Promise<numb
     .option("--single", "run everything in one process: faster, less memory", false)
     .addOption(
       new Option(
-        "--restore-from <file>",
-        "begin with a backup of another control plane, which is lost or goes on without this machine",
+        "--restore-from <backup>",
+        "begin with a backup of another control plane, which is lost or goes on without this machine: a file of `sagong backup save-cluster`, or a folder or bucket of `sagong kv backup`",
       )
-        .argParser((path) => resolve(path))
+        .argParser((path) => (path.includes("://") ? path : resolve(path)))
         .conflicts(["forceNewCluster", "service"]),
     )
+    .addOption(restoreAtOption())
+    .addOption(identityOption())
     .addOption(forceNewClusterOption())
     .addOption(apiServerArgOption())
     .addOption(skipTokenPrintOption())
@@ -103,9 +106,10 @@ export async function initCommand(args: readonly string[], io: Io): Promise<numb
     const options = machineOptions(dataDir, flags.advertiseAddress, flags);
     if (saveChangedApiServerFlags(options, flags, io)) return;
     const dependencies = { clock, signal: io.signal, say: progress.say };
-    const machine = await (flags.restoreFrom === undefined
+    const backup = await machineBackupOf(flags, io);
+    const machine = await (backup === undefined
       ? openMachine(options, dependencies)
-      : restoreMachine(flags.restoreFrom, options, dependencies));
+      : restoreMachine(backup, options, dependencies));
     await runMachine(machine, flags, { ...context, startedMs });
   });
 }

@@ -8,7 +8,11 @@ type Claim = Parameters<typeof claimDataDir>[0];
  * Rejects with `ClusterError` if the backup cannot be restored. The reason has already been printed
  * by then.
  */
-export async function restoreNewCluster(backup: string, claim: Claim, io: Io): Promise<void> {
+export async function restoreNewCluster(
+  { backup, identity }: { readonly backup: string; readonly identity: string | undefined },
+  claim: Claim,
+  io: Io,
+): Promise<void> {
   const { dataDir } = claim;
   if (hasRun(dataDir)) {
     throw new ClusterError(
@@ -19,6 +23,7 @@ export async function restoreNewCluster(backup: string, claim: Claim, io: Io): P
   (await claimDataDir(claim))(); // Records the new cluster. The restore claims the folder itself.
   const { kvCommand } = await import("../kv/kv-command.ts"); // Only needed here.
   const args = ["snapshot", "restore", backup, `--data-dir=${dataDir}`];
+  if (identity !== undefined) args.push(`--identity=${identity}`);
   if ((await kvCommand(args, io)) !== 0)
     throw new ClusterError(`Cannot start a cluster with the data of ${backup}`);
 }

@@ -61,6 +61,7 @@ import {
 } from "../command-line.ts";
 import type { OnDemandConsole } from "../console/on-demand-console.ts";
 import { clusterFlags } from "../daemon/cluster-flags.ts";
+import { identityOption } from "../daemon/identity-option.ts";
 import {
   addForgetFlag,
   applyKeptFlags,
@@ -103,6 +104,7 @@ interface Flags
   readonly nodes?: number;
   readonly portOffset?: number;
   readonly restoreFrom?: string;
+  readonly identity?: string;
   readonly apiserverArg?: readonly string[];
   readonly detach: boolean;
   readonly single: boolean;
@@ -166,6 +168,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     history: historyMs,
     detach,
     restoreFrom,
+    identity,
     single: isSingle,
     storeOnly: isStoreOnly,
     ...others
@@ -225,7 +228,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     if (restoreFrom !== undefined) {
       const { kind, isChosen } = choose();
       const claim = { ...options, networkKind: kind, isNetworkChosen: isChosen };
-      await restoreNewCluster(restoreFrom, claim, io);
+      await restoreNewCluster({ backup: restoreFrom, identity }, claim, io);
     }
     const formerNodes = readNodeCount(dataDir);
     const chosenNodes = chooseNodes(isStoreOnly ? 0 : (rest.nodes ?? formerNodes), simulatedNodes);
@@ -400,8 +403,9 @@ function declareFlags(io: Io): Program {
     .option("--single", "run everything in one process", false)
     .option(
       "--restore-from <backup>",
-      "begin a new cluster with the data of a backup: a file of `sagong backup save-cluster`, or a folder of `sagong kv backup`",
+      "begin a new cluster with the data of a backup: a file of `sagong backup save-cluster`, or a folder or bucket of `sagong kv backup`",
     )
+    .addOption(identityOption())
     .option(
       "--refill-members",
       "let the other members fill store members that have lost their data",

@@ -103,8 +103,8 @@ const RECORDED = `address advertise-address apiserver-cert-extra-sans backup-com
   simulated-capacity simulated-labels simulated-nodes simulated-taints`;
 /** A start without one of these is at least as safe. */
 const HARMLESS = `base-image cni-bin-dir data-dir detach discovery-token-ca-cert-hash discovery-token-unsafe-skip-ca-verification
-  emulated-version experimental-transport force-new-cluster insecure-registry log-level no-encrypt no-firewall port
-  publish refill-members restore-from scheduler-config service single skip-token-print token token-file`;
+  emulated-version experimental-transport force-new-cluster identity insecure-registry log-level no-encrypt no-firewall port
+  publish refill-members restore-at restore-from scheduler-config service single skip-token-print token token-file`;
 
 it.each(["start", "init", "join"] as const)(
   "every flag of %s is kept, or safe to omit",

@@ -8,6 +8,7 @@ import { type KeptFlags, readBackupFlags, readKeptFlags } from "@sagong/orchestr
 import type { Command as Program, Option } from "commander";
 import { parseCommaList } from "../command-line.ts";
 import { protectNewMachine } from "./protection-flags.ts";
+import { machineBackupOf } from "./restore-flags.ts";
 import { findRuntimeConflict } from "./runtime-flags.ts";
 
 export interface KeepingFlags {
@@ -58,14 +59,11 @@ export async function applyKeptFlags(
   dataDir: string,
   io: Io,
 ): Promise<number | undefined> {
-  const { restoreFrom } = program.opts<{ readonly restoreFrom?: string }>();
   const isMachine = program.name() !== "sagong start";
   let earlier: KeptFlags;
   try {
-    earlier =
-      isMachine && restoreFrom !== undefined
-        ? await readBackupFlags(restoreFrom)
-        : readKeptFlags(dataDir);
+    const backup = isMachine ? await machineBackupOf(program.opts(), io) : undefined;
+    earlier = backup === undefined ? readKeptFlags(dataDir) : await readBackupFlags(backup);
     program.setOptionValue("defaults", isMachine ? protectNewMachine(program, dataDir) : []);
   } catch (error) {
     printError(io, `${program.name()}: ${errorText(error)}`);

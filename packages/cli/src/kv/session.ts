@@ -2,6 +2,7 @@
  * The state of one command run: flags, connections and output. Creates and closes clients, but does
  * not build requests.
  */
+import { resolve } from "node:path";
 import { type Clock, concatBytes, decodeUtf8, encodeUtf8, escapeText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { type EscapeExemption, EXEMPT, type Io } from "@sagong/base/terminal";
@@ -122,6 +123,12 @@ export class Session {
       if (!(error instanceof RpcError) || error.code !== StatusCode.permissionDenied) throw error;
       throw new KvError(KV_EXIT.failure, `${errorMessage(error)}${WHOLE_STORE_HINT}`);
     }
+  }
+
+  /** The data folder whose certificates `withWholeStoreClient()` uses, if they lie as in a cluster's. */
+  async clusterFolder(): Promise<string | undefined> {
+    const { cert = "" } = (await this.#findWholeStoreAccess()) ?? this.#flags;
+    return /^(.*)\/pki\/etcd\/[^/]+$/.exec(resolve(cert))?.[1];
   }
 
   /**

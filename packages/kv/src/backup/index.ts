@@ -2,7 +2,9 @@
 export { DamagedFileError } from "./bolt/damaged-file-error.ts";
 export { continuousBackup } from "./history/continuous-backup.ts";
 export { forceNewCluster } from "./force-new-cluster.ts";
-export { readBackup, type Wanted, withBackup } from "./history/open-backup.ts";
+export type { BackupSource } from "./history/backup-reader.ts";
+export { folderStorage, openStorage } from "./history/backup-storage.ts";
+export { readAttachment, readBackup, type Wanted, withBackup } from "./history/open-backup.ts";
 export type { RestorableRange } from "./history/restorable.ts";
 export { restoreMember, type RestoreResult } from "./restore-member.ts";
 export { saveSnapshot } from "../disk/save-snapshot.ts";

@@ -14,14 +14,12 @@ const BLOCK_BYTES = 512;
 const READ_BYTES = 1024 * 1024;
 
 export class SnapshotFile {
-  readonly path: string;
   readonly database: BoltDatabase;
   readonly hasHash: boolean;
   readonly #file: FileHandle;
   readonly #databaseBytes: number;
 
-  private constructor(path: string, file: FileHandle, sizeBytes: number) {
-    this.path = path;
+  private constructor(file: FileHandle, sizeBytes: number) {
     this.#file = file;
     this.hasHash = sizeBytes % BLOCK_BYTES === HASH_BYTES;
     this.#databaseBytes = sizeBytes - (this.hasHash ? HASH_BYTES : 0);
@@ -36,9 +34,13 @@ export class SnapshotFile {
    * it does not exist.
    */
   static async open(path: string): Promise<SnapshotFile> {
-    const file = await open(path, "r");
+    return SnapshotFile.of(await open(path, "r"));
+  }
+
+  /** Like `open()`. The result owns the file, which is closed after an error. */
+  static async of(file: FileHandle): Promise<SnapshotFile> {
     try {
-      return new SnapshotFile(path, file, (await file.stat()).size);
+      return new SnapshotFile(file, (await file.stat()).size);
     } catch (error) {
       await file.close();
       throw error;

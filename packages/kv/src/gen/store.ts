@@ -1011,6 +1011,9 @@ export interface BackupRecord {
   readonly events: readonly Event[];
   readonly leases: readonly LeaseRecord[];
   readonly clusterId: bigint;
+  readonly name: string;
+  readonly snapshot: string;
+  readonly sizeBytes: number;
 }
 
 function createBackupRecord(fields: Partial<BackupRecord> = {}): BackupRecord {
@@ -1020,6 +1023,9 @@ function createBackupRecord(fields: Partial<BackupRecord> = {}): BackupRecord {
     events: fields.events ?? [],
     leases: fields.leases ?? [],
     clusterId: fields.clusterId ?? 0n,
+    name: fields.name ?? "",
+    snapshot: fields.snapshot ?? "",
+    sizeBytes: fields.sizeBytes ?? 0,
   };
 }
 
@@ -1029,6 +1035,9 @@ function writeBackupRecord(message: BackupRecord, writer: Writer): void {
   for (const item of message.events) { writer.uint32(26); writer.message(Event, item); }
   for (const item of message.leases) { writer.uint32(34); writer.message(LeaseRecord, item); }
   if (message.clusterId !== 0n) { writer.uint32(40); writer.uint64Big(message.clusterId); }
+  if (message.name !== "") { writer.uint32(50); writer.string(message.name); }
+  if (message.snapshot !== "") { writer.uint32(58); writer.string(message.snapshot); }
+  if (message.sizeBytes !== 0) { writer.uint32(64); writer.int64(message.sizeBytes); }
 }
 
 function readBackupRecord(reader: Reader, end: number): BackupRecord {
@@ -1037,6 +1046,9 @@ function readBackupRecord(reader: Reader, end: number): BackupRecord {
   const events_: Event[] = [];
   const leases_: LeaseRecord[] = [];
   let clusterId_: bigint = 0n;
+  let name_: string = "";
+  let snapshot_: string = "";
+  let sizeBytes_: number = 0;
   while (reader.position < end) {
     const tag = reader.tag();
     switch (tag) {
@@ -1045,10 +1057,13 @@ function readBackupRecord(reader: Reader, end: number): BackupRecord {
       case 26: events_.push(reader.message(Event)); break;
       case 34: leases_.push(reader.message(LeaseRecord)); break;
       case 40: clusterId_ = reader.uint64Big(); break;
+      case 50: name_ = reader.string(); break;
+      case 58: snapshot_ = reader.string(); break;
+      case 64: sizeBytes_ = reader.int64(); break;
       default: reader.skip(tag);
     }
   }
-  return { timeMs: timeMs_, revision: revision_, events: events_, leases: leases_, clusterId: clusterId_ };
+  return { timeMs: timeMs_, revision: revision_, events: events_, leases: leases_, clusterId: clusterId_, name: name_, snapshot: snapshot_, sizeBytes: sizeBytes_ };
 }
 
 export const BackupRecord: MessageType<BackupRecord> = messageType("sagong.store.BackupRecord", {

@@ -54,3 +54,4 @@ export { randomLimits, TINY_LIMITS } from "./tiny-limits.ts";
 export { STORE_LIMITS } from "../mvcc/store-limits.ts";
 export { HTTP_ROUTES, servedMethods } from "./routes.ts";
 export { JobHost, type JobThread } from "../mvcc/job-host.ts";
+export { simulateBusyBackup } from "./simulate-busy-backup.ts";

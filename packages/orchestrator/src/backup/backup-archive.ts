@@ -81,12 +81,6 @@ export async function readArchive(path: string, snapshotPath?: string): Promise<
   }
 }
 
-/** The flags that a machine inherits from its backup. Rejects like `readArchive()`. */
-export async function readBackupFlags(path: string): Promise<KeptFlags> {
-  const { record, flags } = await readArchive(path);
-  return { ...flags, apiserverArg: record.machine?.apiServerArgs };
-}
-
 async function* archiveOf(
   texts: Readonly<Record<string, string>>,
   snapshotPath: string,
@@ -110,7 +104,7 @@ async function textOf({ entry: { name, size }, content }: TarItem): Promise<stri
   throw new Error(`${name} has ${size} bytes, expected at most ${TEXT_BYTES_MAX}`);
 }
 
-function recordOf(content: string): ClusterRecord {
+export function recordOf(content: string): ClusterRecord {
   const record = parseRecord(content);
   if (record) return record;
   const { format } = JSON.parse(content) as { readonly format?: unknown };

@@ -1,17 +1,16 @@
 /** Saves a backup of the cluster in a data folder. */
 import { rm } from "node:fs/promises";
-import { readSharedKeys } from "@sagong/client/pki";
 import { RpcError } from "@sagong/rpc";
 import { readRecord } from "../layout/cluster-record.ts";
 import { isInUse } from "../layout/data-dir-lock.ts";
 import { lastPortOffset } from "../layout/environment-file.ts";
-import { readKeptFlags } from "../layout/kept-flags.ts";
 import { type ClusterLayout, clusterLayout } from "../layout/layout.ts";
 import { machineLayout } from "../layout/machine-layout.ts";
 import { ClusterError } from "../layout/options.ts";
 import { withStoreAdmin } from "../layout/store-administrator.ts";
 import type { WaitDependencies } from "../step-dependencies.ts";
 import { writeArchive } from "./backup-archive.ts";
+import { readMachineContents } from "./machine-backup.ts";
 
 /** Timeouts for the store members on this machine. A busy member answers late. */
 const PATIENCE = { connectMs: 30_000, silenceMs: 30_000, answerMs: 30_000 };
@@ -35,7 +34,8 @@ export async function saveBackup(
     );
   }
   const { machine, network, members } = record;
-  if (!machine || !network) {
+  const contents = readMachineContents(dataDir);
+  if (!machine || !network || !contents) {
     const portOffset = lastPortOffset(dataDir);
     const layout = clusterLayout({ dataDir, members, nodes: 0, portOffset });
     return await saveStore(layout, path, dependencies);
@@ -44,7 +44,6 @@ export async function saveBackup(
   const snapshotPath = `${path}.part.db`;
   try {
     await saveStore(layout, snapshotPath, dependencies);
-    const contents = { record, keys: readSharedKeys(layout.pkiDir), flags: readKeptFlags(dataDir) };
     return await writeArchive(path, contents, snapshotPath);
   } finally {
     await rm(snapshotPath, { force: true });

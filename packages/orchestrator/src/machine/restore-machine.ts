@@ -6,7 +6,7 @@
  *
  * An interrupted restore can be repeated.
  */
-import { readArchive } from "../backup/backup-archive.ts";
+import { type MachineBackup, placeOf, readBackupContents } from "../backup/machine-backup.ts";
 import { readMachineRecord, recordMachine } from "../layout/cluster-record.ts";
 import { machineAddress } from "../layout/machine-address.ts";
 import type { MachineRecord } from "../layout/machine-record.ts";
@@ -22,13 +22,14 @@ import {
   settingsOf,
 } from "./open-machine.ts";
 
-/** Rejects with `ClusterError`. Writes nothing until the backup is known to be complete. */
+/** Rejects with `ClusterError`. Writes nothing until it has read the backup's keys. */
 export async function restoreMachine(
-  path: string,
+  backup: MachineBackup,
   { dataDir, hostname, name = hostname, address, ...wanted }: FirstMachineOptions,
   dependencies: StepDependencies,
 ): Promise<OpenedMachine> {
-  const { record, keys } = await readArchive(path);
+  const path = placeOf(backup);
+  const { record, keys } = await readBackupContents(backup);
   const { network, machine: old } = record;
   if (!network || !old) throw new ClusterError(`Cannot restore ${path}: it names no machine`);
   const known = readMachineRecord(dataDir);
@@ -47,7 +48,7 @@ export async function restoreMachine(
   try {
     const layout = await prepareMachine(dataDir, { machine, network, keys }, dependencies.clock);
     const { restoreStore } = await import("./restore-store.ts"); // Only needed here.
-    await restoreStore(path, layout, dependencies);
+    await restoreStore(backup, layout, dependencies);
     recordMachine(dataDir, {
       machine: { ...machine, standing: "member", isAlone: true },
       restoredAtMs: dependencies.clock.wallMs(),

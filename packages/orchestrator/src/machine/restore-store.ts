@@ -5,6 +5,7 @@
 import { randomUUID } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import { errorText } from "@sagong/base";
 import { removeTree } from "@sagong/base/real";
 import {
   DamagedFileError,
@@ -13,8 +14,11 @@ import {
   restoreMember,
   SnapshotContents,
   SnapshotFile,
+  type StoreContents,
+  withBackup,
 } from "@sagong/kv/backup";
 import { readArchive } from "../backup/backup-archive.ts";
+import { type MachineBackup, placeOf } from "../backup/machine-backup.ts";
 import { LocalVolumes } from "../backup/own-volumes.ts";
 import type { ClusterLayout } from "../layout/layout.ts";
 import { ClusterError } from "../layout/options.ts";
@@ -23,7 +27,7 @@ import type { StepDependencies } from "../step-dependencies.ts";
 
 /** Data of an earlier attempt is replaced. */
 export async function restoreStore(
-  path: string,
+  backup: MachineBackup,
   layout: ClusterLayout,
   { clock, say }: StepDependencies,
 ): Promise<void> {
@@ -33,28 +37,41 @@ export async function restoreStore(
   // A new cluster token gives the store a different identity from the old store, even at the same
   // address.
   const config = { ...loaded.config, initialClusterToken: randomUUID() };
-  const snapshotPath = join(layout.dataDir, "snapshot.db");
-  await readArchive(path, snapshotPath);
-  let file: SnapshotFile | undefined;
-  try {
-    file = await SnapshotFile.open(snapshotPath);
-    await file.checkHash();
+  const restore = async (contents: StoreContents): Promise<void> => {
     await removeTree(config.dataDir);
     const volumes = new LocalVolumes(
       (nodeName) => layout.nodes.find(({ name }) => name === nodeName)?.dataDir,
     );
+    const own = volumes.of(contents);
     const { revision } = await restoreMember(
-      volumes.of(new FilteredSnapshotContents(file.database)),
-      {
-        config,
-        clock,
-        // Higher than any revision that clients have seen, even if the same backup was restored before.
-        bumpRevision: clock.wallMs(),
-        keepsIdentity: true,
-      },
+      { ...own, versions: () => withoutServers(own.versions()) },
+      // The revision is higher than any that clients have seen, even after an earlier restore.
+      { config, clock, bumpRevision: clock.wallMs(), keepsIdentity: true },
     );
-    say(`Restored ${path}: the store continues at revision ${revision}`);
+    say(`Restored ${placeOf(backup)}: the store continues at revision ${revision}`);
     for (const sentence of volumes.describeMissingFiles()) say(sentence);
+  };
+  if (typeof backup === "string") return await withArchivedStore(backup, layout.dataDir, restore);
+  await withBackup(backup.source, backup.wanted, (contents, { warnings }) => {
+    for (const warning of warnings) say(warning);
+    return restore(contents);
+  }).catch((error: unknown) => {
+    const message = `Cannot restore ${placeOf(backup)}: ${errorText(error)}`;
+    throw new ClusterError(message, { cause: error });
+  });
+}
+
+async function withArchivedStore(
+  path: string,
+  dataDir: string,
+  use: (contents: StoreContents) => Promise<void>,
+): Promise<void> {
+  const snapshotPath = join(dataDir, "snapshot.db");
+  await readArchive(path, snapshotPath);
+  try {
+    await using file = await SnapshotFile.open(snapshotPath);
+    await file.checkHash();
+    await use(new SnapshotContents(file.database));
   } catch (error) {
     if (!(error instanceof DamagedFileError)) throw error;
     throw new ClusterError(
@@ -62,7 +79,6 @@ export async function restoreStore(
       { cause: error },
     );
   } finally {
-    await file?.close();
     await rm(snapshotPath);
   }
 }
@@ -70,17 +86,13 @@ export async function restoreStore(
 /** Keys with which running API servers announce themselves. */
 const SERVERS = "/registry/masterleases/";
 
-/**
- * Snapshot contents without the old API servers' keys. Those keys would send the new cluster's
- * clients to the old servers.
- */
-class FilteredSnapshotContents extends SnapshotContents {
-  override *versions(): Generator<FoundVersion, number> {
-    const versions = super.versions();
-    let next = versions.next();
-    for (; !next.done; next = versions.next()) {
-      if (!next.value.version.key.startsWith(SERVERS)) yield next.value;
-    }
-    return next.value;
+/** The old API servers' keys would send the new cluster's clients to the old servers. */
+function* withoutServers(
+  versions: Generator<FoundVersion, number>,
+): Generator<FoundVersion, number> {
+  let next = versions.next();
+  for (; !next.done; next = versions.next()) {
+    if (!next.value.version.key.startsWith(SERVERS)) yield next.value;
   }
+  return next.value;
 }

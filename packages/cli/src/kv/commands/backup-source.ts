@@ -1,13 +1,16 @@
-/** The source of `sagong kv snapshot`: a saved file, or a folder of `sagong kv backup` at a chosen moment. */
+/** The source of `sagong kv snapshot`: a saved file, or the files of `sagong kv backup` at a chosen moment. */
 import { stat } from "node:fs/promises";
 import { errorText, hasCode } from "@sagong/base";
-import type { SnapshotFile, StoreContents, Wanted } from "@sagong/kv/backup";
+import { readAsciiFile } from "@sagong/base/text-file";
+import type { Io } from "@sagong/base/terminal";
+import type { BackupSource, SnapshotFile, StoreContents, Wanted } from "@sagong/kv/backup";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
 import { parseSafeInteger } from "../text/integer.ts";
 import { parseTimestampMs } from "../text/period.ts";
 
 export interface SourceFlags {
   readonly skipHashCheck?: boolean;
+  readonly identity?: string | undefined;
   readonly at?: string;
   readonly revision?: string;
 }
@@ -31,10 +34,28 @@ export function parseRestorePoint({ at, revision }: SourceFlags): Wanted {
   refuseArguments(`--revision is "${revision}", expected a whole number of at least 1`);
 }
 
-/**
- * Whether `path` is a folder. A missing path counts as a file, and is reported as missing later.
- */
-export async function isFolder(path: string): Promise<boolean> {
+/** Opens a folder or a bucket. Undefined if `path` is a file, or does not exist. */
+export async function openContinuous(
+  path: string,
+  { identity }: SourceFlags,
+  { env, signal }: Io,
+): Promise<BackupSource | undefined> {
+  if (!path.includes("://") && !(await isFolder(path))) return undefined;
+  const { openStorage } = await import("@sagong/kv/backup");
+  try {
+    const storage = await openStorage(path, env);
+    return { storage, signal, identities: identity === undefined ? undefined : readKeys(identity) };
+  } catch (error) {
+    throw new KvError(KV_EXIT.failure, errorText(error));
+  }
+}
+
+function readKeys(path: string): string {
+  if (!/AGE-SECRET-KEY-/.test(path)) return readAsciiFile(path);
+  throw new Error("--identity is a secret key, expected the path of the file that has it");
+}
+
+async function isFolder(path: string): Promise<boolean> {
   try {
     return (await stat(path)).isDirectory();
   } catch (error) {
@@ -46,13 +67,17 @@ export async function isFolder(path: string): Promise<boolean> {
 /** Opens the backup for `take`, which may read the contents several times. */
 export async function withBackupContents(
   path: string,
-  { flags, wanted }: { readonly flags: SourceFlags; readonly wanted: Wanted },
+  { flags, wanted, io }: { readonly flags: SourceFlags; readonly wanted: Wanted; readonly io: Io },
   take: (contents: StoreContents) => Promise<void>,
 ): Promise<void> {
   const { SnapshotContents, withBackup } = await import("@sagong/kv/backup");
-  if (await isFolder(path)) {
+  const source = await openContinuous(path, flags, io);
+  if (source) {
     try {
-      return await withBackup(path, wanted, take);
+      return await withBackup(source, wanted, (contents, { warnings }) => {
+        for (const warning of warnings) io.err(`Warning: ${warning}\n`);
+        return take(contents);
+      });
     } catch (error) {
       throw new KvError(KV_EXIT.failure, errorText(error));
     }

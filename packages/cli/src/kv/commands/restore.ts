@@ -9,6 +9,7 @@ import { errorText, hasCode } from "@sagong/base";
 import type { StoreConfig } from "@sagong/kv";
 import type { RestoreResult, StoreContents } from "@sagong/kv/backup";
 import type { Command as Program } from "commander";
+import { identityOption } from "../../daemon/identity-option.ts";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
 import type { Session } from "../session.ts";
 import { parseSafeInteger } from "../text/integer.ts";
@@ -29,6 +30,7 @@ const PEER_URL = "http://localhost:2380";
 
 export function addRestoreFlags(command: Program): Program {
   return command
+    .addOption(identityOption())
     .option(
       "--data-dir <dir>",
       "data directory of the new member, which must be empty (default: <name>.etcd); or the folder of a stopped " +
@@ -61,9 +63,9 @@ export function addRestoreFlags(command: Program): Program {
     .option("--mark-compacted", "make clients read everything again; required with --bump-revision")
     .option(
       "--at <time>",
-      "time to restore from a backup folder, such as 2026-12-20T10:00:00Z (default: the latest)",
+      "time to restore from a continuous backup, such as 2026-12-20T10:00:00Z (default: the latest)",
     )
-    .option("--revision <revision>", "revision to restore from a backup folder");
+    .option("--revision <revision>", "revision to restore from a continuous backup");
 }
 
 /**
@@ -108,7 +110,7 @@ export async function restore(
       `--initial-cluster-token=${flags.initialClusterToken}`,
     ]);
     await checkEmpty(dataDir);
-    return await withBackupContents(path, { flags, wanted }, async (contents) => {
+    return await withBackupContents(path, { flags, wanted, io: session.io }, async (contents) => {
       await mkdir(dirname(dataDir), { recursive: true });
       const restored = await restoreMemberData(session, contents, { config, bump });
       const what = restoreSummary(restored, bump);
@@ -125,7 +127,9 @@ export async function restore(
   // that clients have seen, even if the same backup was restored before.
   const clusterBump = isBumpLeftOut ? session.clock.wallMs() : bump;
   await restoreCluster(session, dataDir, async (fillMembers) =>
-    withBackupContents(path, { flags, wanted }, (contents) => fillMembers(contents, clusterBump)),
+    withBackupContents(path, { flags, wanted, io: session.io }, (contents) =>
+      fillMembers(contents, clusterBump),
+    ),
   );
 }
 

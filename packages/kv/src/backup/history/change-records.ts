@@ -1,15 +1,14 @@
 /**
- * The format of a backup's file of changes: a sequence of records. Each record is on disk before
- * the next one begins.
+ * The format of a backup's file of changes: a sequence of records.
  *
  *     "sagongch" | version (4) | record | record | …
  *     record     length (4) | CRC-32C of the bytes (4) | CRC-32C of these eight (4) | bytes of a
  *     `BackupRecord`
  *
- * A crash can only leave an incomplete last record. Readers ignore it, and it is cut off when the
- * backup continues. Any other invalid record is damage, because a valid record follows it.
+ * 0.3.0 appended to its files, so a crash could leave an incomplete last record, which is ignored.
+ * Any other invalid record is damage. Newer files are written whole, and give their size.
  */
-import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { fstatSync, readSync } from "node:fs";
 import { concatBytes, crc32c, encodeUtf8 } from "@sagong/base";
 import { BackupRecord } from "../../gen/store.ts";
 import { DamagedFileError } from "../bolt/damaged-file-error.ts";
@@ -17,16 +16,9 @@ import { viewOf } from "../bolt/page-format.ts";
 
 const MAGIC = encodeUtf8("sagongch");
 const VERSION = 1;
-export const FILE_HEAD_BYTES = 12;
+const FILE_HEAD_BYTES = 12;
 const HEAD_BYTES = 12;
 const READ_BYTES = 1024 * 1024;
-
-interface FoundRecord {
-  readonly record: BackupRecord;
-  readonly offset: number;
-  /** Offset after the record. */
-  readonly end: number;
-}
 
 export function fileHead(): Uint8Array {
   const version = new Uint8Array(4);
@@ -44,29 +36,26 @@ export function encodeRecord(record: BackupRecord): Uint8Array {
   return concatBytes([head, bytes]);
 }
 
-/**
- * Yields the records in order, without an incomplete last one. Throws `DamagedFileError`, or Node's
- * error if the file does not exist.
- */
-export function* readRecords(path: string): Generator<FoundRecord, void> {
-  const file = new FileWindow(path);
-  try {
-    const found = file.read(0, FILE_HEAD_BYTES);
-    // The process that created the file crashed before it wrote a record.
-    if (file.sizeBytes <= FILE_HEAD_BYTES || found.every((byte) => byte === 0)) return;
-    const expected = fileHead();
-    if (found.some((byte, i) => byte !== expected[i])) {
-      throw new DamagedFileError(0, "it is not a change file of a backup, version 1");
-    }
-    for (let offset = FILE_HEAD_BYTES; offset < file.sizeBytes;) {
-      const end = validRecordEnd(file, offset);
-      if (end === undefined) return checkIsTornTail(file, offset);
-      const record = BackupRecord.decode(file.read(offset + HEAD_BYTES, end - offset - HEAD_BYTES));
-      yield { record, offset, end };
-      offset = end;
-    }
-  } finally {
-    file.close();
+/** Yields the records of an open file in order. Throws `DamagedFileError`. */
+export function* readRecords(fd: number): Generator<BackupRecord, void> {
+  const file = new FileWindow(fd);
+  const found = file.read(0, FILE_HEAD_BYTES);
+  // The process that created the file crashed before it wrote a record.
+  if (file.sizeBytes <= FILE_HEAD_BYTES || found.every((byte) => byte === 0)) return;
+  const expected = fileHead();
+  if (found.some((byte, i) => byte !== expected[i])) {
+    throw new DamagedFileError(0, "it is not a change file of a backup, version 1");
+  }
+  let offset = FILE_HEAD_BYTES;
+  let wholeBytes = 0;
+  for (let end; (end = validRecordEnd(file, offset)) !== undefined; offset = end) {
+    const record = BackupRecord.decode(file.read(offset + HEAD_BYTES, end - offset - HEAD_BYTES));
+    if (record.name !== "") wholeBytes = end + record.sizeBytes;
+    yield record;
+  }
+  checkIsTornTail(file, offset);
+  if (offset < wholeBytes) {
+    throw new DamagedFileError(offset, `its records end there, expected ${wholeBytes} bytes`);
   }
 }
 
@@ -98,8 +87,8 @@ class FileWindow {
   #bytes: Uint8Array = new Uint8Array(0);
   #start = 0;
 
-  constructor(path: string) {
-    this.#fd = openSync(path, "r");
+  constructor(fd: number) {
+    this.#fd = fd;
     this.sizeBytes = fstatSync(this.#fd).size;
   }
 
@@ -121,9 +110,5 @@ class FileWindow {
     }
     this.#bytes = bytes.subarray(0, used);
     this.#start = offset;
-  }
-
-  close(): void {
-    closeSync(this.#fd);
   }
 }

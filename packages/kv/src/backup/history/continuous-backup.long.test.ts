@@ -1,23 +1,30 @@
 /** Restores a continuous backup of a member in memory, and compares it with the member's data. */
 import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, readdir, readFile, rm, truncate, writeFile } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { encodeUtf8, type Random, randomBelow, seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
+import { generateX25519Identity, identityToRecipient } from "age-encryption";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { createEtcdClient, type EtcdClient } from "../../client/index.ts";
 import { memoryMemberDisk } from "../../disk/memory-member-disk.ts";
 import { loadStoreConfig } from "../../config/load-store-config.ts";
+import { MonitorService } from "../../gen/monitor.ts";
 import { AuthService, AuthUserAddRequest } from "../../gen/rpc.ts";
 import { type RunningStore, startStore } from "../../member/daemon.ts";
 import { fromBinaryString } from "../../mvcc/binary-string.ts";
 import type { StoreContents } from "../snapshot-contents.ts";
-import { continuousBackup } from "./continuous-backup.ts";
-import { readBackup, type Wanted, withBackup } from "./open-backup.ts";
-import { SnapshotSeries } from "./snapshot-series.ts";
+import { NONE } from "./backup-files.ts";
+import { historyOf } from "./backup-history.ts";
+import { type BackupSource, listBackup } from "./backup-reader.ts";
+import { folderStorage } from "./backup-storage.ts";
+import { type BackupOptions, continuousBackup } from "./continuous-backup.ts";
+import { readAttachment, readBackup, type Wanted, withBackup } from "./open-backup.ts";
 
 const clock = realClock();
+const identities = await generateX25519Identity();
+const recipients = [await identityToRecipient(identities)];
 const EVERYTHING = { key: new Uint8Array(1), rangeEnd: new Uint8Array(1) };
 
 let parent: string;
@@ -29,6 +36,11 @@ let running: { readonly stop: () => Promise<void>; readonly told: string[] } | u
 beforeEach(async () => {
   parent = await mkdtemp(join(tmpdir(), "sagong-backup-"));
   dir = join(parent, "backup");
+  await startEmptyStore();
+});
+
+/** Each store has the same cluster id. */
+async function startEmptyStore(): Promise<void> {
   const urls = ["listen-client-urls", "advertise-client-urls", "listen-peer-urls"];
   const flags = urls.map((name) => `--${name}=http://127.0.0.1:0`);
   const loaded = loadStoreConfig(["--data-dir=/never/written", ...flags], {});
@@ -36,7 +48,8 @@ beforeEach(async () => {
   const more = { clock, logger: silentLogger, randomSeed: 1, disk: memoryMemberDisk() };
   store = await startStore(loaded.config, more);
   client = createEtcdClient({ endpoints: store.clientUrls }, { clock });
-});
+}
+
 afterEach(async () => {
   await running?.stop();
   running = undefined;
@@ -45,11 +58,18 @@ afterEach(async () => {
   await rm(parent, { recursive: true, force: true });
 });
 
-function startBackup(more: { readonly keepMs?: number } = {}): void {
+const source = (folder = dir): BackupSource => ({
+  storage: folderStorage(folder),
+  identities,
+  signal: new AbortController().signal,
+});
+
+function startBackup(more: Partial<BackupOptions> = {}): NonNullable<typeof running> {
   const stopping = new AbortController();
   const told: string[] = [];
   const ended = continuousBackup({
-    dir,
+    storage: folderStorage(dir),
+    recipients: [],
     client,
     clock,
     snapshotMs: 3_600_000,
@@ -63,13 +83,15 @@ function startBackup(more: { readonly keepMs?: number } = {}): void {
     stopping.abort();
     await ended.catch(() => {}); // The test has looked at `told`.
   };
-  running = { stop, told };
+  return (running = { stop, told });
 }
 
 /** Waits until the backup can be restored up to `revision`. */
 async function waitUntilRestorable(revision: number): Promise<void> {
   const look = async (): Promise<void> => {
-    expect((await readBackup(dir)).revisions.at(-1)?.to).toBeGreaterThanOrEqual(revision);
+    const { snapshots, changes } = historyOf(await listBackup(source()));
+    expect(snapshots.map(({ run }) => run.parent)).toContain(NONE);
+    expect(changes.at(-1)?.revision).toBeGreaterThanOrEqual(revision);
   };
   await vi.waitFor(look, { timeout: 25_000, interval: 100 });
 }
@@ -88,7 +110,7 @@ function stateOf(contents: StoreContents): Map<string, string> {
 }
 
 const readRestoredState = (wanted: Wanted): Promise<Map<string, string>> =>
-  withBackup(dir, wanted, (contents) => Promise.resolve(stateOf(contents)));
+  withBackup(source(), wanted, (contents) => Promise.resolve(stateOf(contents)));
 
 /** Like `stateOf()`, but reads from the running store. */
 async function readServedState(revision: number): Promise<Map<string, string>> {
@@ -120,7 +142,7 @@ const EMPTY_PUT = { lease: 0n, prevKv: false, ignoreValue: false, ignoreLease: f
 it("restores any revision after arbitrary writes and restarts of the backup", async () => {
   const random = seededRandom(7);
   for (let i = 0; i < 10; i++) await writeRandomChange(random);
-  startBackup();
+  startBackup({ recipients });
   await waitUntilRestorable(1);
   let last = 0;
   for (let round = 0; round < 3; round++) {
@@ -128,11 +150,12 @@ it("restores any revision after arbitrary writes and restarts of the backup", as
     await waitUntilRestorable(last);
     await running?.stop();
     for (let i = 0; i < 5; i++) last = await writeRandomChange(random);
-    startBackup();
+    startBackup({ recipients });
     await waitUntilRestorable(last);
   }
-  const { revisions } = await readBackup(dir);
+  const { revisions } = await readBackup(source());
   expect(revisions).toHaveLength(1);
+  expect((await readdir(dir)).filter((name) => name.endsWith(".db.age"))).toHaveLength(1);
   const [{ from, to }] = revisions as [(typeof revisions)[0]];
   for (let i = 0; i < 20; i++) {
     const revision = from + randomBelow(random, to - from + 1);
@@ -149,10 +172,10 @@ it("restores a requested time, and reports the available range if that time is n
   const { id } = await client.leaseGrant({ ttl: 500 });
   const { header } = await client.put({ key: encodeUtf8("b"), value: encodeUtf8("2"), lease: id });
   await waitUntilRestorable(header?.revision ?? 0);
-  const { periods } = await readBackup(dir);
+  const { periods } = await readBackup(source());
   const atMs = periods.at(-1)?.toMs ?? 0;
   expect(await readRestoredState({ atMs })).toEqual(await readServedState(0));
-  const leases = await withBackup(dir, {}, (contents) => Promise.resolve(contents.leases()));
+  const leases = await withBackup(source(), {}, (contents) => Promise.resolve(contents.leases()));
   expect(leases).toEqual([{ id, ttl: 500, remainingTtl: 0, checkpointTerm: 0 }]);
   await expect(readRestoredState({ atMs: atMs + 3_600_000 })).rejects.toThrow(
     /expected a time from 20.* to 20/,
@@ -165,15 +188,16 @@ it("restores a requested time, and reports the available range if that time is n
 it("starts over with a snapshot if the store has compacted the missing revisions", async () => {
   await client.put({ key: encodeUtf8("a"), value: encodeUtf8("1") });
   startBackup();
-  await waitUntilRestorable(2);
+  const inspect = () => client.call(MonitorService.methods.inspect, {});
+  await vi.waitFor(async () => expect((await inspect()).backup?.revision).toBe(2), 25_000);
   await running?.stop();
   for (let i = 0; i < 10; i++)
     await client.put({ key: encodeUtf8("a"), value: encodeUtf8(`${i}`) });
   await client.compact({ revision: 10 });
   startBackup();
-  await waitUntilRestorable(12);
+  await waitUntilTold("saved the whole store as of revision 12");
   expect(running?.told.join()).toContain("changes from revision 3 to 12 are missing");
-  expect((await readBackup(dir)).revisions).toEqual([
+  expect((await readBackup(source())).revisions).toEqual([
     { from: 2, to: 2 },
     { from: 12, to: 12 },
   ]);
@@ -182,52 +206,102 @@ it("starts over with a snapshot if the store has compacted the missing revisions
   );
 });
 
+const putText = async (value: string): Promise<number> =>
+  (await client.put({ key: encodeUtf8("a"), value: encodeUtf8(value) })).header?.revision ?? 0;
+const waitUntilTold = (text: string): Promise<void> =>
+  vi.waitFor(() => expect(running?.told.join()).toContain(text), { timeout: 25_000 });
+
 it("rejects a snapshot older than the recorded changes, because the history differs", async () => {
-  await client.put({ key: encodeUtf8("a"), value: encodeUtf8("1") });
-  await mkdir(dir);
-  const told: string[] = [];
-  const { signal } = new AbortController();
-  const tell = (text: string): void => void told.push(text);
-  const series = new SnapshotSeries({ dir, client, clock, snapshotMs: 1, keepMs: 0, signal, tell });
-  await series.beginIfDue(9);
-  await series.waitUntilIdle();
-  expect(told.join()).toContain("is at revision 2, and the changes go up to 9");
+  await putText("1");
+  const older = await Array.fromAsync(client.snapshot({}));
+  await putText("2");
+  const snapshot = vi.spyOn(client, "snapshot").mockImplementation(async function* () {
+    yield* older;
+  });
+  startBackup();
+  await waitUntilTold("is at revision 2, and the changes go up to 3");
   expect((await readdir(dir)).filter((name) => name.endsWith(".db"))).toEqual([]);
+  snapshot.mockRestore();
 });
 
-it("tolerates a torn last record, and reports the position of other damage", async () => {
-  startBackup();
-  await client.put({ key: encodeUtf8("a"), value: encodeUtf8("1") });
-  await waitUntilRestorable(2);
-  for (let i = 0; i < 5; i++) {
-    const put = await client.put({ key: encodeUtf8("a"), value: encodeUtf8("x".repeat(50)) });
-    await waitUntilRestorable(put.header?.revision ?? 0);
-  }
+it("writes nothing into the backup of another store that has the same cluster id", async () => {
+  await putText("ours");
+  startBackup({ recipients });
+  await waitUntilTold("saved the whole store");
   await running?.stop();
-  const name = (await readdir(dir)).findLast((file) => file.endsWith(".changes")) ?? "";
-  const path = join(dir, name);
+  const before = await readdir(dir);
+  await client.close();
+  await store.close();
+  await startEmptyStore();
+  const expectRefusal = async (text: string, more = { recipients }): Promise<void> => {
+    startBackup(more);
+    await waitUntilTold(text);
+    await running?.stop();
+    expect(await readdir(dir)).toEqual(before);
+  };
+  await expectRefusal("goes up to revision 2, and the store is at 1");
+  await putText("theirs");
+  await putText("more");
+  await expectRefusal("holds other changes up to revision 2 than the store");
+  await expectRefusal("another cluster, or one with other --recipient keys", { recipients: [] });
+  await client.compact({ revision: 3 });
+  await expectRefusal("the store has never had one");
+});
+
+it.each([
+  ["plain", []],
+  ["encrypted", recipients],
+])("names a missing or altered file: %s", async (_, keys) => {
+  startBackup({ recipients: keys });
+  await waitUntilTold("saved the whole store");
+  for (let i = 0; i < 3; i++) await waitUntilRestorable(await putText("x".repeat(50)));
+  await running?.stop();
+  const names = (await readdir(dir)).toSorted();
+  const pathOf = (pattern: RegExp): string => join(dir, names.find((n) => pattern.test(n)) ?? "");
+  const path = pathOf(/^0+3-0+3_/);
   const whole = await readFile(path);
-  for (let cut = 1; cut < 40; cut += 7) {
-    await writeFile(path, whole);
-    await truncate(path, whole.length - cut);
-    expect((await readBackup(dir)).revisions.at(-1)?.to).toBeGreaterThanOrEqual(6);
+  const flipped = whole.map((byte, i) => (i === whole.length - 20 ? byte ^ 1 : byte));
+  const other = await readFile(pathOf(/^0+2-0+2_/));
+  for (const content of [flipped, whole.subarray(0, -1), whole.subarray(0, 5), other]) {
+    await writeFile(path, content);
+    await expect(readRestoredState({})).rejects.toThrow(`${path}: `);
+    await expect(readBackup(source())).rejects.toThrow(`${path}: `);
   }
-  const damaged = Uint8Array.from(whole);
-  damaged[60] = (damaged[60] ?? 0) ^ 1;
-  await writeFile(path, damaged);
-  await expect(readBackup(dir)).rejects.toThrow(
-    /\.changes: the file is damaged at offset \d+: the record there is damaged/,
-  );
-  await writeFile(path, whole);
-  startBackup();
-  await waitUntilRestorable(7);
+  await rm(path);
+  const missing = `${path.replace(/_20.*/, "")}_*.changes* is missing`;
+  await expect(readRestoredState({})).rejects.toThrow(missing);
+  expect((await readBackup(source())).problems.join()).toContain(missing);
+  expect(await readRestoredState({ revision: 2 })).toEqual(await readServedState(2));
+  const snapshot = pathOf(/\.db/);
+  await writeFile(snapshot, (await readFile(snapshot)).subarray(0, -1));
+  await expect(readRestoredState({ revision: 2 })).rejects.toThrow(`${snapshot}: `);
+  await rm(snapshot);
+  await expect(readRestoredState({})).rejects.toThrow(`${snapshot} is missing`);
+  // The next start sees that the backup is broken, and repairs it.
+  startBackup({ recipients: keys });
+  await waitUntilTold("saved the whole store");
+  expect(await readRestoredState({})).toEqual(await readServedState(0));
+});
+
+it("removes the files that are older than the retention needs", async () => {
+  for (const value of ["1", "2"]) {
+    await putText(value);
+    startBackup({ snapshotMs: 1, keepMs: 1, attachment: () => value });
+    await waitUntilTold("saved the whole store");
+    if (value === "2") await waitUntilTold("files that are no longer needed");
+    await running?.stop();
+  }
+  const { revisions, problems } = await readBackup(source());
+  expect({ revisions, problems }).toEqual({ revisions: [{ from: 3, to: 3 }], problems: [] });
+  expect(await readAttachment(source(), {})).toBe("2");
 });
 
 it("rejects a folder that is used by another process or contains no backup", async () => {
   startBackup();
   await waitUntilRestorable(1);
   const again = continuousBackup({
-    dir,
+    storage: folderStorage(dir),
+    recipients: [],
     client,
     clock,
     snapshotMs: 1,
@@ -236,21 +310,19 @@ it("rejects a folder that is used by another process or contains no backup", asy
     tell: () => {},
   });
   await expect(again).rejects.toThrow(`${dir} is in use: process ${process.pid}`);
-  await expect(readBackup(parent)).rejects.toThrow("there is no snapshot in this folder");
-  await expect(readBackup(join(parent, "none"))).rejects.toThrow("this folder does not exist");
+  await expect(readBackup(source(parent))).rejects.toThrow("there is no snapshot in this folder");
+  await expect(readBackup(source(join(parent, "none")))).rejects.toThrow(
+    "this folder does not exist",
+  );
   expect(existsSync(join(parent, "none"))).toBe(false);
 });
 
 it("continuousBackup() takes a snapshot after authentication is enabled", async () => {
   const { userAdd, userGrantRole, authEnable } = AuthService.methods;
-  const waitForFullSave = (): Promise<void> =>
-    vi.waitFor(() => expect(running?.told.join()).toContain("saved the whole store"), {
-      timeout: 25_000,
-    });
   await client.call(userAdd, AuthUserAddRequest.create({ name: "root", password: "secret" }));
   await client.call(userGrantRole, { user: "root", role: "root" });
   startBackup();
-  await waitForFullSave();
+  await waitUntilTold("saved the whole store");
   await running?.stop();
   await client.call(authEnable, {});
   await client.close();
@@ -259,7 +331,11 @@ it("continuousBackup() takes a snapshot after authentication is enabled", async 
     { clock },
   );
   startBackup();
-  await waitForFullSave();
-  const isEnabled = await withBackup(dir, {}, async (contents) => contents.authState()?.enabled);
+  await waitUntilTold("saved the whole store");
+  const isEnabled = await withBackup(
+    source(),
+    {},
+    async (contents) => contents.authState()?.enabled,
+  );
   expect(isEnabled).toBe(true);
 }, 60_000);

@@ -5,7 +5,9 @@
  * selected by revision.
  */
 import type { BackupRecord } from "../../gen/store.ts";
-import type { BackupFiles, BackupSnapshot } from "./backup-folder.ts";
+import type { BackupFile } from "./backup-files.ts";
+
+type BackupSnapshot = Pick<BackupFile, "revision" | "timeMs">;
 
 export interface Period {
   readonly fromMs: number;
@@ -32,12 +34,12 @@ export interface RestorableRange {
  */
 const SILENCE_MAX_MS = 20_000;
 
-/** `records` returns the records of a file. Read errors propagate to the caller. */
-export function findRestorable(
-  { snapshots, changes }: BackupFiles,
-  records: (path: string) => Iterable<BackupRecord>,
+/** `files` yields the records of each file of changes. Read errors propagate to the caller. */
+export async function findRestorable(
+  snapshots: readonly BackupSnapshot[],
+  files: AsyncIterable<Iterable<BackupRecord>> | Iterable<Iterable<BackupRecord>>,
   atMs?: number,
-): RestorableRange {
+): Promise<RestorableRange> {
   const timeline = new Timeline(atMs);
   const revisions: { readonly from: number; to: number }[] = [];
   let waiting: readonly BackupSnapshot[] = snapshots;
@@ -63,8 +65,8 @@ export function findRestorable(
       if (!isInChain) timeline.begin();
     }
   };
-  for (const { path } of changes) {
-    for (const { clusterId, revision, timeMs } of records(path)) {
+  for await (const records of files) {
+    for (const { clusterId, revision, timeMs } of records) {
       if (clusterId !== 0n) {
         if (revision === chain.last) continue;
         takeSnapshots((snapshot) => snapshot.revision < revision);

@@ -1,94 +1,133 @@
 /**
- * Takes the snapshots of a continuous backup, one at a time, while the watch runs. Each snapshot is
- * verified before it is used. A failed snapshot is retried as soon as the store responds again.
+ * Takes the snapshots of a continuous backup, one at a time, while the watch runs, and removes
+ * expired files. Each snapshot is verified before it is stored. An idle store causes no request.
  */
-import { rm } from "node:fs/promises";
-import { join } from "node:path";
-import { errorText } from "@sagong/base";
-import { renamePath, syncFolder } from "@sagong/base/real";
+import { Readable } from "node:stream";
+import { errorText, sleep } from "@sagong/base";
 import { RpcError } from "@sagong/rpc";
-import { saveSnapshot } from "../../disk/save-snapshot.ts";
+import { writeSnapshot } from "../../disk/save-snapshot.ts";
 import { AuthService } from "../../gen/rpc.ts";
 import { SnapshotContents } from "../snapshot-contents.ts";
 import { SnapshotFile } from "../snapshot-file.ts";
-import { type BackupFiles, snapshotName } from "./backup-folder.ts";
+import { type BackupFile, digest, fileName, type Run } from "./backup-files.ts";
+import { expiredFiles, historyOf } from "./backup-history.ts";
+import { listBackup } from "./backup-reader.ts";
+import {
+  type ChangeWriter,
+  scratchFolder,
+  withRetries,
+  type WriterOptions,
+} from "./change-writer.ts";
 import type { BackupOptions } from "./continuous-backup.ts";
-import { hasAllChangesUpTo } from "./open-backup.ts";
+import { openScratchFile, readRange } from "./scratch-file.ts";
 
-const NEW_NAME = "snapshot.new";
+type SeriesOptions = WriterOptions &
+  Pick<BackupOptions, "client" | "snapshotMs" | "keepMs" | "attachment">;
+
 /** Interval for checking whether a snapshot is due. Also the retry delay. */
 const LOOK_MS = 5_000;
+/** Interval for listing the files while the store changes. */
+const REVIEW_MS = 600_000;
+/** A snapshot is due if a restore would need more files of changes. */
+const REPLAYED_FILES_MAX = 1_200;
 /** Number of versions that are checked before the event loop gets a turn. */
 const TURN_VERSIONS = 5_000;
 
 export class SnapshotSeries {
-  readonly #options: BackupOptions;
-  /** The backup has all changes after this revision. */
-  #startRevision = 0;
-  #lastMs: number | undefined;
-  /** The `authFingerprint` at the last snapshot. Undefined if the store does not report it. */
-  #authMark: string | undefined;
-  /** Time of the last check whether a snapshot is due. */
-  #checkedMs: number | undefined;
-  #running: Promise<void> | undefined;
-  #hasNew = false;
+  readonly #options: SeriesOptions;
+  readonly #changes: ChangeWriter;
+  /** The last snapshot, if all changes from it up to those of `run` are stored. */
+  #base: { readonly run: Run; readonly file: BackupFile } | undefined;
+  #reviewed: { readonly run: Run; readonly revision: number; readonly atMs: number } | undefined;
+  #replayedFiles = 0;
+  #authMark = "";
 
-  constructor(options: BackupOptions) {
+  constructor(options: SeriesOptions, changes: ChangeWriter) {
     this.#options = options;
+    this.#changes = changes;
   }
 
-  /** Continues after the last snapshot if there is no gap in the changes since then. */
-  async resume(files: BackupFiles, lastRevision: number): Promise<void> {
-    await rm(join(this.#options.dir, NEW_NAME), { force: true });
-    this.#startRevision = (files.changes.at(-1)?.firstRevision ?? 1) - 1;
-    const last = files.snapshots.at(-1);
-    if (!last || !hasAllChangesUpTo(files, lastRevision)) return;
-    this.#lastMs = last.timeMs;
-    this.#authMark = await authFingerprintOf(last.path);
+  /** The revision that a restore would reach now. It is 0 while the changes lack a snapshot. */
+  get restorableRevision(): number {
+    const { last, stored } = this.#changes;
+    if (this.#base?.run !== last.run) return 0;
+    const reached = stored?.run === last.run ? stored.revision : (this.#reviewed?.revision ?? 0);
+    return Math.max(reached, this.#base.file.revision);
   }
 
-  /** Changes up to `revision` are missing, so a snapshot is due at once. */
-  restartAfterGap(revision: number): void {
-    this.#startRevision = revision;
-    this.#lastMs = undefined;
-    this.#checkedMs = undefined;
+  /** Runs until aborted. */
+  async run(): Promise<void> {
+    const { clock, signal, tell } = this.#options;
+    for (; !signal.aborted; await sleep(clock, LOOK_MS, signal)) {
+      try {
+        await this.step();
+      } catch (error) {
+        if (!signal.aborted) tell(`failed to take a snapshot: ${errorText(error)}; retrying`);
+      }
+    }
   }
 
-  /**
-   * Begins a snapshot if one is due. Returns true if another snapshot has been completed since the
-   * last call. `lastRevision` is the last revision of the recorded changes. An older snapshot is
-   * rejected. It means that the member is lagging, or that the store was restored from older data
-   * and has a different history.
-   */
-  async beginIfDue(lastRevision: number): Promise<boolean> {
-    const hasNew = this.#hasNew;
-    this.#hasNew = false;
-    if (hasNew || this.#running || !(await this.#isDue())) return hasNew;
-    const { tell } = this.#options;
-    this.#running = this.#take(Math.max(lastRevision, this.#startRevision))
-      .catch((error: unknown) => tell(`failed to take a snapshot: ${errorText(error)}; retrying`))
-      .finally(() => (this.#running = undefined));
-    return false;
+  /** Takes a snapshot if one is due. */
+  async step(): Promise<void> {
+    const { attachment: readAttachment, clock, recipients, snapshotMs } = this.#options;
+    const { run, revision } = this.#changes.last;
+    const reviewed = this.#reviewed;
+    const isStale =
+      reviewed?.run !== run ||
+      (reviewed.revision !== revision && clock.wallMs() - reviewed.atMs >= REVIEW_MS);
+    if (isStale) await this.#review();
+    const attachment = readAttachment?.();
+    const mark = digest(recipients, [await this.#fetchAuthMark(), attachment ?? ""]);
+    const base = this.#base?.file;
+    const isDue =
+      base?.mark !== mark ||
+      this.#replayedFiles > REPLAYED_FILES_MAX ||
+      (revision > base.revision && clock.wallMs() - base.timeMs >= snapshotMs);
+    if (!isDue) return;
+    await this.#take(mark, attachment);
+    await this.#review();
   }
 
-  async #isDue(): Promise<boolean> {
-    const { clock, snapshotMs } = this.#options;
-    const nowMs = clock.wallMs();
-    if (this.#checkedMs !== undefined && nowMs - this.#checkedMs < LOOK_MS) return false;
-    this.#checkedMs = nowMs;
-    if (this.#lastMs === undefined || nowMs - this.#lastMs >= snapshotMs) return true;
-    return (await this.#fetchAuthFingerprint()) !== this.#authMark;
+  /** Compares with the listing, so that a file that anyone has removed causes a new snapshot. */
+  async #review(): Promise<void> {
+    const { clock, keepMs, signal, storage, tell } = this.#options;
+    const { last, stored } = this.#changes;
+    const { run } = last;
+    const hasFiles = stored?.run === run;
+    const files = await listBackup(this.#options);
+    const { snapshots, changes, missing } = historyOf(files, hasFiles ? run.id : run.parent);
+    const end = changes.at(-1)?.upTo ?? -1;
+    // A snapshot of the parent may be ahead of the revision at which this run continues.
+    const file = snapshots.findLast((one) => one.run.id === run.id || one.revision <= end);
+    const later = changes.filter(({ upTo }) => upTo > (file?.revision ?? 0));
+    const isWhole =
+      file !== undefined &&
+      end >= (hasFiles ? stored.revision : 0) &&
+      later.every(({ after }, i) => after <= (later[i - 1]?.upTo ?? file.revision)) &&
+      (later.length > 0 || changes.some((one) => one.after <= file.revision));
+    for (const { after, revision } of isWhole ? [] : missing.slice(-1)) {
+      tell(`the changes from revision ${after + 1} to ${revision} are gone from the backup`);
+    }
+    this.#base = isWhole ? { run, file } : undefined;
+    this.#changes.snapshot = isWhole ? file.name : "";
+    this.#replayedFiles = later.length;
+    this.#reviewed = { run, revision: end, atMs: clock.wallMs() };
+    const expired = keepMs === 0 ? [] : expiredFiles(files, clock.wallMs() - keepMs);
+    if (expired.length === 0) return;
+    const names = expired.map(({ name }) => name);
+    await storage.remove(names, signal).then(
+      () => tell(`removed ${names.length} files that are no longer needed`),
+      (error: unknown) => tell(`cannot remove old files: ${errorText(error)}`),
+    );
   }
 
-  /** Resolves when no snapshot is being taken. */
-  async waitUntilIdle(): Promise<void> {
-    await this.#running;
-  }
-
-  async #take(knownRevision: number): Promise<void> {
-    const { client, clock, dir, signal, tell } = this.#options;
-    const path = join(dir, NEW_NAME);
-    const mark = await this.#fetchAuthFingerprint();
+  async #take(mark: string, attachment: string | undefined): Promise<void> {
+    const options = this.#options;
+    const { client, clock, signal, storage, tell } = options;
+    const { run } = this.#changes.last;
+    // A snapshot belongs to the changes of its run. This also waits while the storage is away.
+    await this.#changes.flush(signal);
+    const knownRevision = this.#changes.last.revision;
     let timeMs = 0;
     const messages = async function* () {
       for await (const message of client.snapshot({ signal })) {
@@ -96,56 +135,48 @@ export class SnapshotSeries {
         yield message;
       }
     };
-    const sizeBytes = await saveSnapshot(messages(), path);
-    const revision = await verifySnapshotFile(path);
+    await using scratch = await openScratchFile(scratchFolder(options));
+    await writeSnapshot(messages(), scratch);
+    const revision = await verifySnapshot(await SnapshotFile.of(scratch));
     if (revision < knownRevision) {
       throw new Error(
         `the member that was asked is at revision ${revision}, and the changes go up to ${knownRevision}: it is behind, ` +
           `or the store was restored from something older and needs another folder`,
       );
     }
-    await renamePath(path, join(dir, snapshotName(revision, timeMs)));
-    await syncFolder(dir);
-    this.#lastMs = timeMs;
-    this.#authMark = mark;
-    this.#hasNew = true;
-    tell(`saved the whole store as of revision ${revision}, ${sizeBytes} bytes`);
+    const { size } = await scratch.stat();
+    const file = { run, after: revision, revision, timeMs, mark };
+    const name = fileName({ ...file, kind: "db" });
+    await withRetries(options, async () => {
+      if (attachment !== undefined) {
+        const content = Readable.from([Buffer.from(attachment)]);
+        await storage.write(fileName({ ...file, kind: "json" }), content, signal);
+      }
+      await storage.write(name, readRange(scratch, 0, size), signal);
+    });
+    signal.throwIfAborted();
+    this.#changes.snapshot = options.recipients.length > 0 ? `${name}.age` : name;
+    this.#base = { run, file: { ...file, kind: "db", name } };
+    this.#replayedFiles = 0;
+    await this.#changes.flush(signal);
+    tell(`saved the whole store as of revision ${revision}, ${size} bytes`);
   }
 
-  async #fetchAuthFingerprint(): Promise<string | undefined> {
+  /** Includes `enabled`, because enabling authentication does not increment the auth revision. */
+  async #fetchAuthMark(): Promise<string> {
     const { client, signal } = this.#options;
     try {
       const status = await client.call(AuthService.methods.authStatus, {}, { signal });
-      return authFingerprint(status.authRevision, status.enabled);
+      this.#authMark = `${status.authRevision} ${status.enabled}`;
     } catch (error) {
-      // etcd 3.4 does not have this method.
-      if (error instanceof RpcError) return this.#authMark;
-      throw error;
+      if (!(error instanceof RpcError)) throw error; // etcd 3.4 does not have this method.
     }
+    return this.#authMark;
   }
 }
 
-/**
- * Returns the `authFingerprint` of a snapshot. Users may have changed while
- * no backup was running.
- */
-async function authFingerprintOf(path: string): Promise<string> {
-  await using file = await SnapshotFile.open(path);
-  const state = new SnapshotContents(file.database).authState();
-  return authFingerprint(state?.revision ?? 0, state?.enabled ?? false);
-}
-
-/**
- * A fingerprint of the users and roles. It includes `isEnabled`, because enabling authentication
- * does not increment the auth revision.
- */
-function authFingerprint(revision: number, isEnabled: boolean): string {
-  return `${revision} ${isEnabled}`;
-}
-
-/** Checks a snapshot and returns its revision. Rejects if the file could not be restored. */
-async function verifySnapshotFile(path: string): Promise<number> {
-  await using file = await SnapshotFile.open(path);
+/** Returns the revision. Rejects if the snapshot could not be restored. */
+async function verifySnapshot(file: SnapshotFile): Promise<number> {
   const versions = new SnapshotContents(file.database).versions();
   for (let count = 1; ; count++) {
     const next = versions.next();

@@ -6,6 +6,7 @@ import { EventType } from "../../gen/kv.ts";
 import { type AuthState, type BackupRecord, LeaseRecord } from "../../gen/store.ts";
 import type { Role, User } from "../../gen/auth.ts";
 import { toBinaryString } from "../../mvcc/binary-string.ts";
+import { DamagedFileError } from "../bolt/damaged-file-error.ts";
 import type { FoundVersion, StoreContents } from "../snapshot-contents.ts";
 
 /** TTL in seconds for a lease that ended before its TTL could be read. */
@@ -14,13 +15,19 @@ const UNKNOWN_LEASE_TTL = 60;
 export class StateAtRevision implements StoreContents {
   readonly #base: StoreContents;
   readonly #records: () => Iterable<BackupRecord>;
+  readonly #start: number;
   readonly #revision: number;
 
   /**
    * `records` returns all records, starting at or before the snapshot's revision. Every call must
-   * return the same records.
+   * return the same records. `start` is the revision that the snapshot must have.
    */
-  constructor(base: StoreContents, records: () => Iterable<BackupRecord>, revision: number) {
+  constructor(
+    base: StoreContents,
+    records: () => Iterable<BackupRecord>,
+    { start, revision }: { readonly start: number; readonly revision: number },
+  ) {
+    this.#start = start;
     this.#base = base;
     this.#records = records;
     this.#revision = revision;
@@ -32,6 +39,9 @@ export class StateAtRevision implements StoreContents {
 
   *versions(): Generator<FoundVersion, number> {
     const start = yield* this.#base.versions();
+    if (start !== this.#start) {
+      throw new DamagedFileError(0, `it has revision ${start}, expected ${this.#start}`);
+    }
     let [last, sub] = [start, 0];
     for (const { events } of this.#records()) {
       for (const { type, kv } of events) {
