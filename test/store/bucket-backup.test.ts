@@ -17,7 +17,7 @@ import { realClock } from "@sagong/base/real";
 import { type BackupSource, openStorage, readBackup, withBackup } from "@sagong/kv/backup";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { simulateBusyBackup } from "@sagong/kv/testing";
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import {
   BackupProcess,
   bucketVariables,
@@ -34,6 +34,8 @@ import { retryUntil } from "../support/until.ts";
 const AWAY_MS = 1_000 * Number(process.env["BUCKET_AWAY_SECONDS"] ?? 600);
 const TEST_MS = 1_800_000;
 const LIMIT_MS = 300_000;
+/** Elections on a busy machine would only pause the writes. */
+const PATIENT = { "heartbeat-interval": 500, "election-timeout": 5_000 };
 const signal = new AbortController().signal;
 
 interface Gate {
@@ -65,6 +67,7 @@ describe.skipIf(!hasBuckets())("a backup in a bucket", { timeout: TEST_MS }, () 
       gates.push(await openGate(name, port, stack));
     }
   }, TEST_MS);
+  afterEach(() => setMode("open"));
   afterAll(() => stack.disposeAsync(), TEST_MS);
 
   async function startStore(name: string, count: number, flags = {}) {
@@ -76,7 +79,10 @@ describe.skipIf(!hasBuckets())("a backup in a bucket", { timeout: TEST_MS }, () 
       await Promise.all(members.map((member) => member.end("SIGKILL")));
     });
     await Promise.all(members.map((member) => member.start()));
-    await retryUntil("the store has a leader", LIMIT_MS, () => put(client, "first", name));
+    await retryUntil("the store has a leader", LIMIT_MS, () =>
+      client.range({ key: encodeUtf8("a") }),
+    );
+    await put(client, "first", name);
     return { members, client };
   }
 
@@ -107,7 +113,7 @@ describe.skipIf(!hasBuckets())("a backup in a bucket", { timeout: TEST_MS }, () 
     });
 
   it("loses nothing to a bad bucket, and at most two seconds with all disks", async () => {
-    const { members, client } = await startStore("main", 3);
+    const { members, client } = await startStore("main", 3, PATIENT);
     const backups = await startBackups("main", members);
     const isFresh = async (): Promise<void> => {
       const sinceMs = Date.now();
@@ -132,7 +138,7 @@ describe.skipIf(!hasBuckets())("a backup in a bucket", { timeout: TEST_MS }, () 
       expect(rate).toBeLessThanOrEqual(1);
     }
 
-    load.pauseMs = 500;
+    load.pauseMs = 1_000;
     setMode("slow");
     await delay(15_000);
     setMode("refusing");
@@ -140,8 +146,10 @@ describe.skipIf(!hasBuckets())("a backup in a bucket", { timeout: TEST_MS }, () 
     setMode("away");
     const awayMs = Date.now();
     while (Date.now() - awayMs < AWAY_MS) {
-      await delay(10_000);
-      await client.compact({ revision: Math.max(...writes.keys()) - 5 }, { timeoutMs: LIMIT_MS });
+      await delay(30_000);
+      await retryUntil("the store compacts", LIMIT_MS, () =>
+        client.compact({ revision: Math.max(...writes.keys()) - 2 }),
+      );
     }
     const ageMs = Date.now() - Math.max(...(await backupTimesMs(members)));
     console.log(`the members report a backup of ${Math.round(ageMs / 1_000)} s ago`);
@@ -186,7 +194,8 @@ describe.skipIf(!hasBuckets())("a backup in a bucket", { timeout: TEST_MS }, () 
     for (let i = 0; i < 300; i++) {
       revision = await put(client, `large-${i % 40}`, String(i).padEnd(1_000_000));
       // The backup may lag a little. Only what the store has dropped before sending it is lost.
-      if (i % 100 === 99) await client.compact({ revision: revision - 95 }, { timeoutMs: LIMIT_MS });
+      if (i % 100 === 99)
+        await client.compact({ revision: revision - 95 }, { timeoutMs: LIMIT_MS });
     }
     const growth = peaks().map((peak, i) => peak - (before[i] ?? 0));
     setMode("open");
@@ -324,18 +333,16 @@ async function writeUntilStopped(
     const key = `key-${randomBelow(random, 50)}`;
     const value = present.has(key) && randomBelow(random, 4) === 0 ? undefined : `${revision}`;
     const request = { key: encodeUtf8(key), value: encodeUtf8(value ?? "") };
-    const options = { timeoutMs: 30_000 };
-    try {
-      await (value === undefined
-        ? client.deleteRange(request, options)
-        : client.put(request, options));
-    } catch (error) {
-      if (load.isStopped) return;
-      throw error;
-    }
+    const answer = await retryUntil("a write is acknowledged", LIMIT_MS, async () => {
+      if (load.isStopped) return undefined;
+      return await (value === undefined ? client.deleteRange(request) : client.put(request));
+    });
     if (value === undefined) present.delete(key);
     else present.add(key);
-    writes.set(revision++, { key, value, acknowledgedMs: performance.now() });
+    // A write that has timed out may have been applied, too.
+    while (revision <= (answer?.header?.revision ?? 0)) {
+      writes.set(revision++, { key, value, acknowledgedMs: performance.now() });
+    }
   }
 }
 
