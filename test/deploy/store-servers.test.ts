@@ -7,10 +7,11 @@ import { inspectNode, writeArchive } from "@sagong/orchestrator/archive";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { PageShell, stepsOf } from "../machines/support/page-shell.ts";
 import { findArchiveNode } from "../support/archive-node.ts";
+import { hasBuckets, startBucket } from "../support/buckets.ts";
 import { repositoryRoot } from "../support/repository-root.ts";
 import { findTool } from "../support/tools.ts";
 import { retryUntil } from "../support/until.ts";
-import { PUBLIC_SUBNET } from "./support/cloud-network.ts";
+import { LAPTOP_ADDRESS, PUBLIC_SUBNET } from "./support/cloud-network.ts";
 import { hasSites, openSite, type Site } from "./support/site.ts";
 import type { TestServer } from "./support/test-server.ts";
 
@@ -163,6 +164,30 @@ describe.skipIf(!hasSites() || !findTool("etcdctl"))(
       expect(await scrape("copy", "shop")).toContain("curl: (");
       expect(await type("sagong store setup --client shop")).toContain("Rights of shop: no keys");
       expect(await scrape("sagong-store/clients/shop", "shop")).toMatch(/^Serial/);
+    });
+
+    it.skipIf(!hasBuckets())("restores all lost disks from the bucket", async () => {
+      const place = { prefix: site.laptop.prefix, host: LAPTOP_ADDRESS };
+      await using bucket = await startBucket("minio", `${site.project}/minio`, place);
+      const typeBlocks = async (page: string, heading: string): Promise<void> => {
+        const text = readFileSync(`${repositoryRoot()}/docs/${page}.md`, "utf8");
+        const section = text.split(/^##+ /m).find((one) => one.startsWith(`${heading}\n`)) ?? "";
+        const own = section
+          .replaceAll("```bash", "```sh")
+          .replaceAll(/^(AWS_\w+)=.*/gm, (_, name: string) => `${name}=${bucket.env[name]}`);
+        const steps = stepsOf(withServers(own));
+        expect(steps).not.toEqual([]);
+        for (const step of steps) expect(await shell.runStep(step), step.code).toBe(step.shown);
+      };
+      await type(`export AWS_SESSION_TOKEN= AWS_ENDPOINT_URL_S3=`);
+      await typeBlocks("operate/backups", "Back up to a bucket");
+      await type("etcdctl put saved yes");
+      const { a, b, c } = site.servers;
+      await a.runOrThrow("systemctl disable --now sagong-backup");
+      for (const server of [a, b, c])
+        await server.runOrThrow("systemctl stop sagong-store && rm -r /var/lib/sagong-store");
+      await typeBlocks("store/recovery", "All disks are lost");
+      expect(await type("etcdctl get saved --print-value-only")).toBe("yes\n");
     });
 
     it("replaces a server, and survives a power failure", async () => {
