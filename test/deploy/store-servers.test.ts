@@ -38,10 +38,14 @@ describe.skipIf(!hasSites() || !findTool("etcdctl"))(
     let shell: PageShell;
 
     /** Returns the number of commands. */
-    const typeSection = async (page: string, heading: string): Promise<number> => {
+    const typeSection = async (
+      page: string,
+      heading: string,
+      edit = (text: string) => text,
+    ): Promise<number> => {
       const text = readFileSync(`${repositoryRoot()}/docs/store/${page}.md`, "utf8");
-      const section = text.split(/^## /m).find((one) => one.startsWith(`${heading}\n`)) ?? "";
-      const steps = stepsOf(withServers(section));
+      const section = text.split(/^##+ /m).find((one) => one.startsWith(`${heading}\n`)) ?? "";
+      const steps = stepsOf(withServers(edit(section)));
       expect(steps).not.toEqual([]);
       for (const step of steps) expect(await shell.runStep(step)).toBe(step.shown);
       return steps.flatMap(({ code }) => code.trim().split("\n")).length;
@@ -169,24 +173,18 @@ describe.skipIf(!hasSites() || !findTool("etcdctl"))(
     it.skipIf(!hasBuckets())("restores all lost disks from the bucket", async () => {
       const place = { prefix: site.laptop.prefix, host: LAPTOP_ADDRESS };
       await using bucket = await startBucket("minio", `${site.project}/minio`, place);
-      const typeBlocks = async (page: string, heading: string): Promise<void> => {
-        const text = readFileSync(`${repositoryRoot()}/docs/${page}.md`, "utf8");
-        const section = text.split(/^##+ /m).find((one) => one.startsWith(`${heading}\n`)) ?? "";
-        const own = section
+      const withBucket = (text: string): string =>
+        text
           .replaceAll("```bash", "```sh")
           .replaceAll(/^(AWS_\w+)=.*/gm, (_, name: string) => `${name}=${bucket.env[name]}`);
-        const steps = stepsOf(withServers(own));
-        expect(steps).not.toEqual([]);
-        for (const step of steps) expect(await shell.runStep(step), step.code).toBe(step.shown);
-      };
       await type(`export AWS_SESSION_TOKEN= AWS_ENDPOINT_URL_S3=`);
-      await typeBlocks("operate/backups", "Back up to a bucket");
+      await typeSection("../operate/backups", "Back up to a bucket", withBucket);
       await type("etcdctl put saved yes");
       const { a, b, c } = site.servers;
       await a.runOrThrow("systemctl disable --now sagong-backup");
       for (const server of [a, b, c])
         await server.runOrThrow("systemctl stop sagong-store && rm -r /var/lib/sagong-store");
-      await typeBlocks("store/recovery", "All disks are lost");
+      await typeSection("recovery", "All disks are lost", withBucket);
       expect(await type("etcdctl get saved --print-value-only")).toBe("yes\n");
     });
 
