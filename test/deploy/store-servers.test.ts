@@ -211,6 +211,14 @@ describe.skipIf(!hasSites() || !findTool("etcdctl"))(
       expect(await type("sagong kv auth status")).toContain("Status: true");
     });
 
+    it("gives a client no rights while users are off", async () => {
+      const get = "(. sagong-store/clients/prometheus/env; sagong kv get greeting)";
+      await type("sagong kv auth disable");
+      expect(await type(get)).toContain("permission denied");
+      expect(await type("sagong kv get greeting --print-value-only")).toBe("hello\n");
+      await type("sagong store setup --client prometheus");
+    });
+
     it("keeps its data under new authorities", async () => {
       const { a, b, d } = site.servers;
       await type("mv sagong-store stolen; sagong store setup 10.0.0.1 10.0.0.2 10.0.0.4");

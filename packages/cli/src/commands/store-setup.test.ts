@@ -37,7 +37,11 @@ it("store setup writes settings that a member accepts, for each kind of host", a
   expect(await setup(...HOSTS)).toMatchObject({ code: 0 });
   for (const name of ["10.0.0.1", "b.example", "fd00::1"]) {
     const loaded = loadStoreConfig([], parseEnv(read(`members/${name}/store.env`)));
-    expect(loaded).toMatchObject({ kind: "config", config: { name }, warnings: [] });
+    expect(loaded).toMatchObject({
+      kind: "config",
+      config: { name, requireAuth: true },
+      warnings: [],
+    });
   }
   expect(certificate("members/b.example/server").checkHost("b.example")).toBeDefined();
   expect(certificate("members/fd00::1/peer").checkIP("fd00::1")).toBeDefined();

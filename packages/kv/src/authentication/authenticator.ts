@@ -4,7 +4,7 @@
  * itself.
  */
 import type { ServerCall } from "@sagong/rpc";
-import type { AuthStore } from "../auth/auth-store.ts";
+import { type AuthStore, ROOT } from "../auth/auth-store.ts";
 import { MEMBER } from "../auth/authorization.ts";
 import { StoreError } from "../errors/store-error.ts";
 import type { Requester } from "../gen/store.ts";
@@ -13,10 +13,22 @@ import type { TokenProvider } from "./token-provider.ts";
 export class Authenticator {
   readonly #auth: Pick<AuthStore, "isEnabled" | "revision">;
   readonly #tokens: TokenProvider;
+  readonly #isAuthRequired: boolean;
 
-  constructor(auth: Pick<AuthStore, "isEnabled" | "revision">, tokens: TokenProvider) {
+  constructor(
+    auth: Pick<AuthStore, "isEnabled" | "revision">,
+    tokens: TokenProvider,
+    isAuthRequired = false,
+  ) {
     this.#auth = auth;
     this.#tokens = tokens;
+    this.#isAuthRequired = isAuthRequired;
+  }
+
+  /** Whether `--require-auth` refuses the caller, because no users limit its rights. */
+  isLockedOut({ isInProcess, peerIdentity }: Caller): boolean {
+    if (!this.#isAuthRequired || this.#auth.isEnabled) return false;
+    return !isInProcess && peerIdentity?.commonName !== ROOT;
   }
 
   /** Does any asynchronous work that `requesterOf` needs. Returns undefined if there is none. */

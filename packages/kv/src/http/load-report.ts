@@ -26,7 +26,8 @@ const ROWS_MAX = 20;
 /** The report names keys and users, so it rejects with `StoreError` unless the caller may read all of them. */
 export async function reportLoad(parts: LoadReportParts, caller: Caller): Promise<LoadReport> {
   const { auth, authenticator, authorization } = parts.access;
-  if (parts.guard?.keysForbiddenTo(caller)) throw new StoreError("permissionDenied");
+  if (parts.guard?.keysForbiddenTo(caller) || authenticator.isLockedOut(caller))
+    throw new StoreError("permissionDenied");
   if (auth.isEnabled) {
     await authenticator.settle(caller);
     authorization.checkRoot(authenticator.requesterOf(caller));

@@ -49,7 +49,7 @@ export function openUsers(around: UsersDependencies): {
       });
   const access: Access = {
     auth,
-    authenticator: new Authenticator(auth, tokens),
+    authenticator: new Authenticator(auth, tokens, config.requireAuth),
     authorization: new Authorization(auth, store),
   };
   const passwords = new Passwords(config.bcryptCost ?? STORE_DEFAULTS.bcryptCost);

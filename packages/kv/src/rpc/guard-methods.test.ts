@@ -1,4 +1,4 @@
-import { implement, type ServerCall, type ServiceDescriptor } from "@sagong/rpc";
+import { implement, type PeerIdentity, type ServerCall, type ServiceDescriptor } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
 import { Authorization } from "../auth/authorization.ts";
 import { Authenticator } from "../authentication/authenticator.ts";
@@ -9,11 +9,12 @@ import { StateFixture } from "../testing/state-fixture.ts";
 import { guardMethods, type MethodGuard } from "./guard-methods.ts";
 
 const { auth, store } = new StateFixture();
-const authenticator = new Authenticator(auth, {
+const tokens = {
   settle: () => undefined,
   requesterOf: () => undefined,
   issue: () => Promise.reject(new Error("nobody logs in")),
-});
+};
+const authenticator = new Authenticator(auth, tokens);
 const access = { auth, authenticator, authorization: new Authorization(auth, store) };
 const HEALTHY: MethodGuard = {
   access,
@@ -55,6 +56,14 @@ describe("guardMethods()", () => {
     expect(() => guardMethods(implement(KvService, {}), HEALTHY, new Map())).toThrow(
       "Cannot serve /etcdserverpb.KV/Range: its access is not defined",
     );
+  });
+
+  it("serves only root's certificate while required users are off", () => {
+    const strict = { ...access, authenticator: new Authenticator(auth, tokens, true) };
+    expect(findAllowedMethods({ access: strict })).toEqual([]);
+    const isLockedOut = (commonName: string): boolean =>
+      strict.authenticator.isLockedOut({ ...call, peerIdentity: { commonName } as PeerIdentity });
+    expect(["root", "shop", ""].map(isLockedOut)).toEqual([false, true, true]);
   });
 
   it("lets unprivileged callers use only methods that enforce guarded keys", () => {

@@ -47,10 +47,12 @@ export function guardMethods(
     const isLocal = access.isLocal as ((request: unknown) => boolean) | undefined;
     const serve: AnyHandler = (input, call) => {
       refuse(input, call);
-      if (!guard.startup.isOpen && isLocal?.(input)) {
+      const isLockedOut = guard.access.authenticator.isLockedOut(call);
+      if (!guard.startup.isOpen && (isLockedOut || isLocal?.(input))) {
         // The checks are repeated, because users and roles may have changed.
         return respondWhenSettled(guard.startup.wait(), () => serve(input, call), isUnary);
       }
+      if (isLockedOut) throw new StoreError("permissionDenied");
       return guard.access.auth.isEnabled ? answer(input, call) : handler(input, call);
     };
     guarded[name] = serve;

@@ -13,8 +13,7 @@ import { ROOT } from "./setup-record.ts";
 const { methods } = AuthService;
 
 /**
- * Switches the store's users on, and gives the user a role of its name with the prefixes. Call it
- * before the certificate exists: in a store without users, every certificate may do everything.
+ * Switches the store's users on, and gives the user a role of its name with the prefixes.
  * Resolves with all rights of the user, including earlier ones.
  */
 export async function addClientUser(

@@ -1,13 +1,14 @@
 /** Flags for users: the type of login tokens, and the cost of password hashes. */
 import { type AuthTokenConfig, parseAuthToken } from "../auth-token.ts";
 import { checkRanges, type FlagGroup } from "../flag-group.ts";
-import { NATURAL } from "../flag-kinds.ts";
+import { NATURAL, SWITCH } from "../flag-kinds.ts";
 import { STORE_DEFAULTS } from "../store-defaults.ts";
 
 export interface AuthFlags {
   readonly "auth-token": AuthTokenConfig;
   readonly "auth-token-ttl": number;
   readonly "bcrypt-cost": number;
+  readonly "require-auth": boolean;
 }
 
 export interface AuthConfig {
@@ -17,6 +18,8 @@ export interface AuthConfig {
   readonly authTokenTtlMs?: number | undefined;
   /** Cost of a password hash. Each increment doubles the work. Default: 10, as in etcd. */
   readonly bcryptCost?: number | undefined;
+  /** While users are off, only the certificate of `root` is served. Default: every client is. */
+  readonly requireAuth?: boolean | undefined;
 }
 
 /** The range that bcrypt supports. */
@@ -44,9 +47,15 @@ export const AUTH: FlagGroup<AuthFlags, AuthConfig> = {
           : `expected 4 to 31, so that ${STORE_DEFAULTS.bcryptCost} is used`,
       help: "Cost of hashing a password, from 4 to 31. Each step doubles the work.",
     },
+    "require-auth": {
+      kind: SWITCH,
+      default: "false",
+      help: "While users are off, serve only the client certificate with the name root.",
+    },
   },
   read: (flags) => ({
     authToken: flags["auth-token"],
+    requireAuth: flags["require-auth"],
     // etcd uses its default if the value is 0.
     authTokenTtlMs: flags["auth-token-ttl"] * 1_000 || STORE_DEFAULTS.authTokenTtlMs,
     bcryptCost: isValidBcryptCost(flags["bcrypt-cost"])
