@@ -24,7 +24,7 @@ import {
 import { createProgram, parseIpAddress, parseArguments } from "../command-line.ts";
 import { addBackupFlags } from "../daemon/backup-flags.ts";
 import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.ts";
-import { identityOption } from "../daemon/identity-option.ts";
+import { identityOption } from "../identity-option.ts";
 import { addForgetFlag, applyKeptFlags } from "../daemon/kept-flags.ts";
 import { addProtectionFlags } from "../daemon/protection-flags.ts";
 import { addPublicPortsFlags } from "../daemon/public-ports-flag.ts";

@@ -61,7 +61,7 @@ import {
 } from "../command-line.ts";
 import type { OnDemandConsole } from "../console/on-demand-console.ts";
 import { clusterFlags } from "../daemon/cluster-flags.ts";
-import { identityOption } from "../daemon/identity-option.ts";
+import { identityOption } from "../identity-option.ts";
 import {
   addForgetFlag,
   applyKeptFlags,

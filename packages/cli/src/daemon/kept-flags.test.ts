@@ -100,7 +100,7 @@ it("a given runtime replaces an earlier endpoint, but cannot override --host-pro
 /** The folder's record keeps these. */
 const RECORDED = `address advertise-address apiserver-cert-extra-sans backup-command backup-dir backup-every backup-keep
   control-plane control-plane-endpoint in members network node-name nodes port-offset public-ports no-public-ports
-  simulated-capacity simulated-labels simulated-nodes simulated-taints`;
+  simulated-capacity simulated-labels simulated-nodes simulated-taints store-only`;
 /** A start without one of these is at least as safe. */
 const HARMLESS = `base-image cni-bin-dir data-dir detach discovery-token-ca-cert-hash discovery-token-unsafe-skip-ca-verification
   emulated-version experimental-transport force-new-cluster identity insecure-registry log-level no-encrypt no-firewall port

@@ -1,5 +1,5 @@
 /**
- * What a control plane's backup has beside the store: the record, the shared keys and the kept
+ * The parts of a control plane's backup beside the store: the record, the shared keys and the kept
  * flags. An archive has them as files, and a continuous backup as JSON beside each snapshot.
  */
 import { errorText } from "@sagong/base";

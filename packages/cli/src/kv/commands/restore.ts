@@ -9,7 +9,7 @@ import { errorText, hasCode } from "@sagong/base";
 import type { StoreConfig } from "@sagong/kv";
 import type { RestoreResult, StoreContents } from "@sagong/kv/backup";
 import type { Command as Program } from "commander";
-import { identityOption } from "../../daemon/identity-option.ts";
+import { identityOption } from "../../identity-option.ts";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
 import type { Session } from "../session.ts";
 import { parseSafeInteger } from "../text/integer.ts";

@@ -5,7 +5,7 @@
 import { errorText } from "@sagong/base";
 import type { BackupSource } from "@sagong/kv/backup";
 import type { Command as Program } from "commander";
-import { identityOption } from "../../daemon/identity-option.ts";
+import { identityOption } from "../../identity-option.ts";
 import { KV_EXIT, KvError } from "../kv-error.ts";
 import type { Session, WithSession } from "../session.ts";
 import { requireOneWord } from "./add-command.ts";

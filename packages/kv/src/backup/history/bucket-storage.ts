@@ -4,6 +4,7 @@
  */
 import { hash } from "node:crypto";
 import { errorText } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
 import { S3mini, type UploadPart } from "s3mini";
 import type { BackupStorage, Chunks, Environment } from "./backup-storage.ts";
 
@@ -146,12 +147,14 @@ function fetchWithTimeout(signal: AbortSignal): typeof fetch {
     const bytes = init?.body instanceof Uint8Array ? init.body.length : 0;
     const limitMs = Math.round(ANSWER_MS + bytes / BYTES_PER_MS_MIN);
     const late = new AbortController();
-    const timer = setTimeout(() => late.abort(new Error(`no answer in ${limitMs} ms`)), limitMs);
+    const timer = realClock().schedule(limitMs, () =>
+      late.abort(new Error(`no answer in ${limitMs} ms`)),
+    );
     try {
       const either = AbortSignal.any([signal, late.signal]);
       return await fetch(url, { ...init, redirect: "manual", signal: either });
     } finally {
-      clearTimeout(timer);
+      timer.cancel();
     }
   };
 }

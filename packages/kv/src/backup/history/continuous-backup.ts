@@ -115,7 +115,7 @@ async function backUp(options: BackupOptions): Promise<boolean> {
   return true;
 }
 
-/** Where a new run begins. Throws if the files are not of this store. */
+/** Returns the start of a new run. Throws if the files are not of this store. */
 function startOf(
   files: readonly BackupFile[],
   { location }: BackupStorage,
