@@ -58,6 +58,17 @@ describe("sagong kv", () => {
     expect((await sagong(["get", "", "--from-key", "--count-only"])).out).toBe("3\n");
   });
 
+  it.each([
+    ["snapshot save /nowhere/x.db", "ENOENT"],
+    ["snapshot status /nowhere/x.db", "x.db"],
+    ["get a -w jsno", '"jsno", expected one of'],
+    ["get a --command-timeout 5", "with its unit"],
+  ])("names the mistake in %s, in one line", async (line, cause) => {
+    const { code, err } = await sagong(line.split(" "));
+    expect(code).not.toBe(0);
+    expect(err.split("\n")).toEqual([expect.stringContaining(cause), ""]);
+  });
+
   it("rejects table output before it writes anything", async () => {
     expect(await sagong(["put", "a", "2", "-w", "table"])).toEqual({
       code: 4,

@@ -149,7 +149,7 @@ export function toolsTable({ machine, options, rows }) {
     ...[values["sagong"], values["etcd"], ratios["etcd"]].map(formatRounded),
   ]);
   return [
-    `On Node ${machine.node}, beside **etcd ${machine.etcd}**. The figures are medians of ${options.rounds} rounds.`,
+    `On Node ${machine.node}, beside **etcd ${machine.etcd}**. The figures are medians of ${options.rounds} rounds. A ratio is the median of the rounds' ratios, so it can differ from that of the columns.`,
     table(["load", "members:", "unit", "Sagong:", "original:", "ratio:"], cells),
   ].join("\n\n");
 }

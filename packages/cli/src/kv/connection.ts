@@ -52,7 +52,7 @@ export function parseDurationFlag(name: string, text: string): number {
   const quoted = JSON.stringify(text);
   throw new KvError(
     KV_EXIT.failure,
-    `invalid argument ${quoted} for "--${name}" flag: time: invalid duration ${quoted}`,
+    `invalid argument ${quoted} for "--${name}" flag: expected a duration with its unit, such as 5s`,
   );
 }
 

@@ -6,6 +6,9 @@ export function errorMessage(error: unknown): string {
   if (!(error instanceof RpcError)) return errorText(error);
   if (error.code === StatusCode.deadlineExceeded) return "context deadline exceeded";
   if (error.code === StatusCode.cancelled) return "context canceled";
+  // Every store serves KV, except at its port for members.
+  if (error.code === StatusCode.unimplemented && error.message.includes("/etcdserverpb.KV/"))
+    return `${error.message}. Is the endpoint the client port of a store, such as 2379?`;
   const reason = CONNECTION_FAILED.exec(error.message)?.[1];
   return reason === undefined ? error.message : `cannot connect: ${shortenReason(reason)}`;
 }

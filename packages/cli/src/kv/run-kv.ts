@@ -64,6 +64,9 @@ function reportError(
   if (io.signal.aborted && error === io.signal.reason) {
     return reportError(new KvError(KV_EXIT.interrupted, "context canceled"), { io, cluster });
   }
+  // A file that is missing or forbidden is no bug, so it gets no stack trace.
+  if (error instanceof Error && "syscall" in error)
+    return reportError(new KvError(KV_EXIT.failure, error.message), { io, cluster });
   if (!(error instanceof RpcError)) throw error;
   const hint = cluster && clusterHint(error.code, cluster);
   printError(io, `Error: ${errorMessage(error)}${hint === undefined ? "" : `\n${hint}`}`);

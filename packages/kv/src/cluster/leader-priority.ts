@@ -52,6 +52,7 @@ export function createPriorityService(options: LeaderPriorityOptions): ServiceIm
   const pauseMs = PAUSE_ELECTION_TIMEOUTS * config.electionTimeoutMs;
   /** The time at which each member last became the leader, or was asked to. */
   const lastTurnsMs = new Map<bigint, number>();
+  let loggedTurnMs: number | undefined;
   raft.onLeaderChange(({ leaderId }) => {
     if (leaderId !== undefined) lastTurnsMs.set(leaderId, clock.monotonicMs());
   });
@@ -59,6 +60,13 @@ export function createPriorityService(options: LeaderPriorityOptions): ServiceIm
     const isHigher = priority > (config.leaderPriority ?? 0);
     const isPaused = clock.monotonicMs() - (lastTurnsMs.get(memberId) ?? -Infinity) < pauseMs;
     const isVoter = membership.confState.voters.includes(memberId);
+    const turnMs = lastTurnsMs.get(memberId);
+    if (isHigher && isPaused && turnMs !== loggedTurnMs) {
+      loggedTurnMs = turnMs;
+      logger.info("hand-over delayed, because the member has led recently", {
+        to: idText(memberId),
+      });
+    }
     if (isHigher && isVoter && !isPaused && raft.status().role === "leader") {
       lastTurnsMs.set(memberId, clock.monotonicMs());
       const fields = { to: idText(memberId), priority };

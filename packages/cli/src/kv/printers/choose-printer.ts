@@ -14,7 +14,10 @@ const OUTPUT_FORMATS: readonly OutputFormat[] = ["fields", "json", "protobuf", "
 export function parseOutputFormat(text: string): OutputFormat {
   const format = OUTPUT_FORMATS.find((known) => known === text);
   if (format) return format;
-  throw new KvError(KV_EXIT.unsupported, "unsupported output format");
+  throw new KvError(
+    KV_EXIT.unsupported,
+    `unsupported output format ${JSON.stringify(text)}, expected one of ${OUTPUT_FORMATS.join(", ")}`,
+  );
 }
 
 /**
