@@ -184,6 +184,9 @@ describe.skipIf(!hasSites() || !findTool("etcdctl"))(
       await a.runOrThrow("systemctl disable --now sagong-backup");
       for (const server of [a, b, c])
         await server.runOrThrow("systemctl stop sagong-store && rm -r /var/lib/sagong-store");
+      for (const server of [a, b, c])
+        expect(await server.runOrThrow("systemctl start sagong-store || echo no")).toBe("no");
+      expect(await install("10.0.0.1")).toContain("has lost its data");
       await typeSection("recovery", "All disks are lost", withBucket);
       expect(await type("etcdctl get saved --print-value-only")).toBe("yes\n");
     });

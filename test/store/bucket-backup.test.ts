@@ -131,7 +131,10 @@ describe.skipIf(!hasBuckets())("a backup in a bucket", { timeout: TEST_MS }, () 
     const load = { pauseMs: 20, isStopped: false };
     const writing = writeUntilStopped(client, writes, load);
     const busyMs = performance.now();
-    await delay(20_000);
+    await retryUntil("the store has been busy for 20 s", LIMIT_MS, async () => {
+      expect(performance.now() - busyMs).toBeGreaterThan(20_000);
+      expect(writes.size).toBeGreaterThan(300);
+    });
     for (const { name, requests } of gates) {
       const rate = requests / ((performance.now() - busyMs) / 1_000);
       console.log(`${name}: ${rate.toFixed(2)} requests a second for ${writes.size} writes`);

@@ -212,7 +212,10 @@ describe.skipIf(missing.length > 0)("docs/store/monitoring.md", () => {
     expect(
       await valuesOf('count_over_time(ALERTS{alertname="SagongStoreBackupLate"}[5m])'),
     ).toEqual([]);
-    expect(await valuesOf("etcd_debugging_mvcc_current_revision")).toEqual([2, 2, 2]);
+    // A scrape may time out on a busy machine, and then has no values.
+    expect(await valuesOf("max_over_time(etcd_debugging_mvcc_current_revision[5m])")).toEqual([
+      2, 2, 2,
+    ]);
     await expectDoctor(0, /ok +backup .*revision 2/);
     await expectAlerts(["Down", "MemberDown"], () =>
       Promise.all([backup, ...members].map((one) => one.end("SIGKILL"))),

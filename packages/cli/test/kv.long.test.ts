@@ -61,6 +61,7 @@ describe("sagong kv", () => {
   it.each([
     ["snapshot save /nowhere/x.db", "ENOENT"],
     ["snapshot status /nowhere/x.db", "x.db"],
+    ["get a --cert package.json --key package.json", "its own key"],
     ["get a -w jsno", '"jsno", expected one of'],
     ["get a --command-timeout 5", "with its unit"],
   ])("names the mistake in %s, in one line", async (line, cause) => {

@@ -86,7 +86,10 @@ export async function askStore(session: Session, kv: string): Promise<StoreFacts
     const alarms = alarmsOf(id, answer ?? answers[0], listed);
     const known = { id: id.toString(16), name, endpoint, role, alarms } as const;
     if (answer) return { ...known, status: statusOf(answer, answerOf(leaderId)) };
-    const message = "it advertises no client URL that leads to it; name it in --endpoints";
+    const message =
+      member.clientUrls.length === 0
+        ? "it has not started yet"
+        : "it advertises no client URL that leads to it; name it in --endpoints";
     const failure = failures.find((one) => one.endpoint === endpoint);
     return { ...known, failure: failure ?? { endpoint, cause: "silent", message } };
   });

@@ -1,5 +1,6 @@
 /** Converts connection flags to client options: certificates, user and timeouts. */
 import { readFile } from "node:fs/promises";
+import { createSecureContext } from "node:tls";
 import { errorText, parseDurationMs } from "@sagong/base";
 import { decodeText } from "@sagong/base/text-file";
 import type { Credentials, EtcdClientOptions } from "@sagong/kv/client";
@@ -77,11 +78,19 @@ async function tlsOptions({
   if ((cert === "") !== (key === "")) {
     refuseArguments(`--cert is "${cert}" and --key is "${key}", expected both or neither`);
   }
-  return {
+  const tls = {
     ...(cacert === "" ? {} : { ca: await readText("--cacert", cacert) }),
     ...(cert === "" ? {} : { cert: await readText("--cert", cert) }),
     ...(key === "" ? {} : { key: await readText("--key", key) }),
   };
+  try {
+    if (cert !== "") createSecureContext({ cert: tls.cert, key: tls.key });
+  } catch (error) {
+    const expected = "expected a certificate and its own key, in PEM";
+    const message = `--cert is "${cert}" and --key is "${key}", ${expected}: ${errorText(error)}`;
+    throw new KvError(KV_EXIT.failure, message);
+  }
+  return tls;
 }
 
 function endpointUrl(

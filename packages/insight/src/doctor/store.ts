@@ -282,7 +282,11 @@ function diagnoseBackup(answering: readonly Answering[], { kv }: StoreFacts): Fi
     .flatMap((one) => one.backup ?? [])
     .toSorted((a, b) => a.ageMs - b.ageMs);
   if (!backup)
-    return warningFinding("backup", "No continuous backup has reported", `${kv} backup FOLDER`);
+    return warningFinding(
+      "backup",
+      "No continuous backup has reported",
+      `Start one, or read its log: ${kv} backup FOLDER or s3://BUCKET/PATH`,
+    );
   const message = `The backup holds all up to ${humanDuration(backup.ageMs)} ago (revision ${backup.revision})`;
   if (backup.ageMs <= BACKUP_SECONDS_MAX * 1_000) return okFinding("backup", message);
   const fix = `Start sagong kv backup again, or read why it cannot write. If you ended it for good: ${kv} forget-backup`;

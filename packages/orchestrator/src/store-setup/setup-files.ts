@@ -9,6 +9,8 @@ const NAME = "sagong-store";
 const SETTINGS_DIR = `/etc/${NAME}`;
 /** Settings for one start. */
 const ONCE_FILE = `/run/${NAME}.env`;
+/** Exists once the member has run. Three members that have lost their data must not begin an empty store. */
+const STARTED_FILE = `${SETTINGS_DIR}/started`;
 const START_SECONDS = 60;
 
 /** `before` is the file's current text. The administrator's edits stay, and only the list of members changes. */
@@ -59,6 +61,7 @@ StateDirectory=${NAME}
 StateDirectoryMode=0700
 EnvironmentFile=${SETTINGS_DIR}/store.env
 EnvironmentFile=-${ONCE_FILE}
+ExecStartPre=/bin/sh -c 'test ! -e ${STARTED_FILE} -o -d "$$ETCD_DATA_DIR/member" -o "$$ETCD_INITIAL_CLUSTER_STATE" = existing || ! echo "This member has lost its data. Refill it from the others, or restore a backup (docs/store/recovery.md). To begin an empty store, delete ${STARTED_FILE}."'
 ExecStart=/usr/bin/env sagong store
 Restart=on-failure
 RestartSec=5
@@ -131,7 +134,7 @@ if [ -z "$mode" ] && systemctl is-active --quiet ${NAME}; then
 fi
 trap 'rm -f ${ONCE_FILE}' EXIT
 [ "$mode" != --refill ] || echo ETCD_INITIAL_CLUSTER_STATE=existing >${ONCE_FILE}
-systemctl restart ${NAME}
+systemctl restart ${NAME} 2>/dev/null || true # The loop below shows why it has failed.
 run=$(systemctl show --value --property=InvocationID ${NAME})
 log() { journalctl --quiet --output=cat "_SYSTEMD_INVOCATION_ID=$run"; }
 for _ in $(seq ${START_SECONDS}); do
@@ -142,9 +145,12 @@ for _ in $(seq ${START_SECONDS}); do
     fail "${host} has stopped. If it has lost its data, add --refill"
   fi
   case $mode:$(log) in
-    *'ready to serve client requests'*) echo "${host} is ready."; exit ;;
-    :*'waiting for other members'*) echo "${host} runs, and waits for the other members."; exit ;;
+    *'ready to serve client requests'*) echo "${host} is ready." ;;
+    :*'waiting for other members'*) echo "${host} runs, and waits for the other members." ;;
+    *) continue ;;
   esac
+  touch ${STARTED_FILE} && sync ${SETTINGS_DIR}
+  exit
 done
 log | tail -n 5 >&2
 fail "${host} runs, but is not ready after ${START_SECONDS} s. See: journalctl -u ${NAME}"

@@ -60,9 +60,12 @@ export async function* decrypt(identities: string | undefined, content: Chunks):
       throw error;
     }
   };
+  let cause = "it is not for the key in --identity, or was altered";
   try {
-    yield* await decrypter.decrypt(ReadableStream.from(source()));
+    const plain = await decrypter.decrypt(ReadableStream.from(source()));
+    cause = "it was altered";
+    yield* plain;
   } catch (error) {
-    throw readError ?? new Error(`it was altered, or is for another key (${errorText(error)})`);
+    throw readError ?? new Error(`${cause} (${errorText(error)})`);
   }
 }

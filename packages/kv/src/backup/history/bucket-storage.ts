@@ -25,6 +25,7 @@ const PART_BYTES = 32 * 1024 * 1024;
 /** A request may take this long until its answer begins, and one more millisecond for each 50 bytes. */
 const ANSWER_MS = 30_000;
 const BYTES_PER_MS_MIN = 50;
+const CHECK_KEY = "Check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and the rights of that key";
 const BUCKET_URL = /^s3:\/\/([\w.-]+)((?:\/[\w.=@+-]+)*)\/?$/;
 
 /** Throws if the URL or a variable is invalid. */
@@ -71,7 +72,8 @@ export function bucketStorage(url: string, env: Environment): BackupStorage {
       return await use(new S3mini({ ...address, fetch: fetchWithTimeout(signal) }));
     } catch (error) {
       const reason = errorText((error instanceof TypeError && error.cause) || error);
-      throw new Error(`${address.endpoint}: ${reason}`, { cause: error });
+      const hint = reason.includes("403") ? `. ${CHECK_KEY}` : "";
+      throw new Error(`${address.endpoint}: ${reason}${hint}`, { cause: error });
     }
   };
   return {

@@ -305,8 +305,8 @@ class Backup {
     }
     if (header.revision >= revision) return header;
     throw new Error(
-      `${storage.location} goes up to revision ${revision}, and the store is at ${header.revision}: it was restored from ` +
-        `something older; give another folder`,
+      `${storage.location} goes up to revision ${revision}, and the store is at ${header.revision}. If the store has lost ` +
+        `its data, restore this backup. If it was restored from something older, give another folder`,
     );
   }
 
