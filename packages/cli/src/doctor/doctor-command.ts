@@ -1,4 +1,5 @@
 /** `sagong doctor`: checks this machine and its cluster, or a store, and prints a fix for each finding. */
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io, printError } from "@sagong/base/terminal";
@@ -49,6 +50,7 @@ Examples:
       all members of this store, which may be an etcd
   sagong doctor -o json`;
 
+const SETUP_VARIABLES = "sagong-store/admin/env";
 /** Members that are down or frozen hold up the answer for this long. */
 const STORE_TIMEOUT = "3s";
 
@@ -86,6 +88,8 @@ export async function doctorCommand(args: readonly string[], io: Io): Promise<nu
 
 async function examineMachine(program: Program, io: Io): Promise<number> {
   const flags = program.opts<Flags>();
+  if (existsSync(SETUP_VARIABLES))
+    io.err(`This checks your machine. To check the store, first type: . ${SETUP_VARIABLES}\n`);
   const clock = realClock();
   const known = readTarget({ ...flags, dataDir: resolve(flags.dataDir) });
   const given = runtimeChoice(flags);

@@ -37,7 +37,7 @@ export function findingsText(
     const first = fixes.indexOf(fix);
     const command =
       first < at
-        ? `as for "${findings[first]?.check}" above`
+        ? `as for ${findings[first]?.check === check ? "the one" : `"${findings[first]?.check}"`} above`
         : style.command(rewriteCommandHints(fix, env));
     return [head, `${" ".repeat(LEVEL_COLUMNS + CHECK_COLUMNS)}Fix: ${command}`];
   });

@@ -165,7 +165,7 @@ async function withStore<T>(
       )
       .catch((cause: unknown) => {
         throw new ClusterError(
-          `This step needs the running store at ${record.members.join(" ")}: ${errorText(cause)}`,
+          `This step needs the running store at ${record.members.join(" ")}: ${errorText(cause)}. sagong doctor checks the members`,
           { cause },
         );
       });
