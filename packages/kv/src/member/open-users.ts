@@ -18,7 +18,7 @@ import type { MvccStore } from "../mvcc/mvcc-store.ts";
 import { AuthRequests } from "./auth-requests.ts";
 
 interface UsersDependencies {
-  readonly config: Pick<StoreConfig, "bcryptCost">;
+  readonly config: Pick<StoreConfig, "bcryptCost" | "requireAuth">;
   readonly auth: AuthStore;
   readonly store: MvccStore;
   /** Default: simple tokens. */
