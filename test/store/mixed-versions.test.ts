@@ -52,7 +52,10 @@ describe("a store with members of this version and of the last release", () => {
           await waitUntilHealthy(member);
           if (programs !== current) continue;
           // The report goes through the log, also to members that do not know it.
-          const client = createEtcdClient({ endpoints: [`http://${member.endpoint}`] }, { clock: realClock() });
+          const client = createEtcdClient(
+            { endpoints: [`http://${member.endpoint}`] },
+            { clock: realClock() },
+          );
           onTestFinished(() => client.close());
           await client.call(MonitorService.methods.reportBackup, { revision: 1 });
         }
