@@ -21,7 +21,7 @@ const normalize = (
 describe("normalizeArguments", () => {
   it("puts environment variables first, so that flags override them", () => {
     const env = { ETCDCTL_ENDPOINTS: "a:1", ETCDCTL_HEX: "true", ETCDCTL_DEBUG: "0", HOME: "/" };
-    expect(normalize(["get", "x"], env)).toEqual(["--endpoints=a:1", "--hex", "get", "x"]);
+    expect(normalize(["get", "x"], env)).toEqual(["--hex", "--endpoints=a:1", "get", "x"]);
     expect(normalize(["get", "--hex=false"], env)).toEqual(["--endpoints=a:1", "get"]);
   });
 

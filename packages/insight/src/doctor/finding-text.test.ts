@@ -26,11 +26,16 @@ describe("findingsText()", () => {
     const findings = [
       problemFinding("ports", "a", "sagong stop"),
       warningFinding("ports", "b", "sagong stop"),
+      warningFinding("disk", "c", "sagong stop"),
     ];
     const fixes = findingsText(findings, { npm_command: "exec", PATH: "node_modules/.bin" }).match(
       /Fix: .*/g,
     );
-    expect(fixes).toEqual(["Fix: node_modules/.bin/sagong stop", 'Fix: as for "ports" above']);
+    expect(fixes).toEqual([
+      "Fix: node_modules/.bin/sagong stop",
+      "Fix: as for the one above",
+      'Fix: as for "ports" above',
+    ]);
   });
 });
 
