@@ -128,10 +128,16 @@ export class ChangeWatch<Value> implements Watch<Value> {
       for await (const { events, revision } of watch) {
         const changes = changesOf(events, codec);
         if (!last) yield changes;
-        else for (const one of changes) last.set(one.revision > reloaded ? one : one.key, one);
+        else {
+          for (const one of changes) {
+            // A map keeps a key's first position, and the order must be that of the last changes.
+            if (one.revision <= reloaded) last.delete(one.key);
+            last.set(one.revision > reloaded ? one : one.key, one);
+          }
+        }
         if (!last || revision < reloaded) continue;
         asking?.cancel();
-        yield [...last.values()].toSorted((a, b) => a.revision - b.revision);
+        yield last.values();
         last = undefined;
       }
     } finally {
