@@ -142,7 +142,7 @@ export const NOT_RUN: Readonly<Record<string, string>> = {
     "stop, doctor, upgrade, certs, uninstall, image, operator, envtest, kv snapshot, kv backup",
   "It leaves out names with control characters. test/package/terminal.test.ts plants hostile names":
     "completion",
-  "It prints only text of our own": "alerts, kv completion, kv version",
+  "It prints only text of our own": "alerts, kv completion, kv version, kv forget-backup",
   "It answers a program in JSON-RPC; test/kubernetes/mcp.test.ts looks for secrets there": "mcp",
   "It prints only numbers, addresses and its own arguments":
     "kv compaction, kv lease, kv endpoint health, kv endpoint hashkv, kv status, kv member add, kv member remove, kv member update, kv member promote, kv alarm, kv downgrade, kv defrag, kv move-leader, kv auth, kv user passwd, kv check, kv migrate, kv follow, kv make-mirror",
