@@ -152,8 +152,8 @@ async function bundleStart(options, folder, chunks) {
 }
 
 /**
- * Makes a script for cached-script.ts. It loads its rarely needed libraries from the chunks.
- * It has its own copy of what a session loads on demand, because both share classes of errors.
+ * Makes a script for cached-script.ts. The script loads rarely needed libraries from the chunks.
+ * Our own lazy imports are bundled into the script, so that `instanceof` sees one class for each error.
  * @param {readonly import("rolldown").OutputChunk[]} chunks
  * @returns {import("rolldown").Plugin}
  */

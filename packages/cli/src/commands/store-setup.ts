@@ -9,6 +9,7 @@ import {
   setUpStore,
 } from "@sagong/orchestrator/store-setup";
 import { createProgram, parseArguments, runAndReportFailure } from "../command-line.ts";
+import { collectUnsplit } from "../session/kubectl-flags.ts";
 
 type Action = "client" | "revoke" | "add" | "remove";
 
@@ -34,19 +35,27 @@ export async function storeSetupCommand(args: readonly string[], io: Io): Promis
     )
     .argument("[hosts...]", "IP addresses or DNS names of 1, 3, 5 or 7 servers")
     .option("--dir <folder>", "folder for all files of this store", "sagong-store")
-    .option("--client <name>", "create a user and its certificate; the store must run", append)
+    .option(
+      "--client <name>",
+      "create a user and its certificate; the store must run",
+      collectUnsplit,
+    )
     .option(
       "--prefix <prefix>",
       "with --client: keys that it may read and write; may be repeated (default: none)",
-      append,
+      collectUnsplit,
     )
     .option(
       "--revoke <name>",
       "delete a client's user and revoke its certificates; root gets a new one",
-      append,
+      collectUnsplit,
     )
-    .option("--add <host>", "add a member; repeat the command when it runs, to let it vote", append)
-    .option("--remove <host>", "remove a member and revoke its certificates", append)
+    .option(
+      "--add <host>",
+      "add a member; repeat the command when it runs, to let it vote",
+      collectUnsplit,
+    )
+    .option("--remove <host>", "remove a member and revoke its certificates", collectUnsplit)
     .option("--renew", "replace all certificates with ones for another year")
     .addHelpText("after", EXAMPLES);
   const exit = parseArguments(program, args);
@@ -63,11 +72,6 @@ export async function storeSetupCommand(args: readonly string[], io: Io): Promis
   return runAndReportFailure(NAME, io, async () =>
     io.out(await setUpStore(flags.dir, request, { clock: realClock(), signal: io.signal, say })),
   );
-}
-
-/** Collects a repeated flag, so that no value is dropped without a word. */
-function append(text: string, before: readonly string[] = []): readonly string[] {
-  return [...before, text];
 }
 
 function requestOf(hosts: readonly string[], flags: Flags): SetupRequest {
