@@ -1,4 +1,15 @@
-/** Reads the projects in `projects/`, and compares their lines. README.md describes the format. */
+/**
+ * Reads the projects in `projects/`, and compares their lines. All projects share one cluster and the
+ * image `shell:1` (busybox and `image/`), so their published ports must differ.
+ *
+ * A file begins with its rule. Each line `-- NAME --` starts a file of the project, or a section:
+ *
+ * - `steps`: shell commands. `compose` is `sagong dev` or `docker-compose`; `steps.sh` has more functions.
+ * - `expected`: their standard output, as lines `label: value`. Never change it to suit an engine.
+ * - `messages`: texts that Sagong must print on standard error.
+ * - `differences`: `ENGINE | LABEL | REASON` for a line that `podman` or `sagong` gives in another way.
+ *   `ENGINE` may end with `as root` or `without root`. The test fails if such a line is as expected.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { repositoryRoot } from "../support/repository-root.ts";

@@ -2,7 +2,7 @@
  * A model of three store members, for the checker Spin. It covers the places where our Raft leaves
  * the paper: commits before the leader's own sync, rejoining after a lost disk, automatic repair,
  * and reads and commits in one round trip from a follower.
- * `npm run verify -- model` checks it. README.md has the bounds and what is left out.
+ * `npm run verify -- model` checks it. docs/contribute/verification.md says what is left out.
  *
  * Each `d_step` is indivisible: a condition, then its effects. The checker tries them in every order.
  * The network has no queues. An append stays available, and a member may take it at any time, or never.

@@ -6,7 +6,6 @@ import { root } from "../../lib/prepare.mjs";
 import { commandsPage } from "./commands-page.mjs";
 import { libraryPages } from "./library-pages.mjs";
 import { formatPage, withSections } from "./markdown.mjs";
-import { mutantsPage } from "./mutants-page.mjs";
 import { namesPage } from "./names-page.mjs";
 import { unappliedFieldsTable } from "./unapplied-fields.mjs";
 
@@ -15,8 +14,7 @@ export async function docPages() {
   const pages = libraryPages()
     .set("docs/reference/commands.md", await commandsPage())
     .set("docs/reference/flags.md", storeFlagsPage())
-    .set("docs/reference/names.md", namesPage())
-    .set("docs/contribute/mutants.md", mutantsPage());
+    .set("docs/reference/names.md", namesPage());
   const fieldsPage = "docs/reference/unapplied-fields.md";
   pages.set(fieldsPage, withSections(read(fieldsPage), { fields: unappliedFieldsTable() }));
 

@@ -1,5 +1,5 @@
 // @ts-check
-/** The checks of Raft's model, with their bounds. packages/raft/model/README.md explains them. */
+/** The checks of Raft's model, with their bounds. docs/contribute/verification.md explains them. */
 
 /**
  * @typedef {{ terms: number, entries: number, losses: number, damages: number, reads?: 1 }} Bounds

@@ -1,4 +1,12 @@
-/** All mutants, in the order of the reports. */
+/**
+ * All mutants, in the order of the reports. These bugs are none, because other code makes them harmless:
+ *
+ * - A follower acknowledges more than the append had. Its first append of a term has removed the excess.
+ * - Heartbeats carry the commit index to every follower. A follower commits only where the logs agree.
+ * - A removed leader stays in office. The others ignore it after a second, and it steps down.
+ * - A renewal shortens the time that a new leader gave a lease. A former leader stops within 100 ms.
+ * - A second snapshot arrives during the first. The transport drops the first; the node refuses the second.
+ */
 import { AUTH_MUTANTS } from "./auth-mutants.ts";
 import { CLIENT_MUTANTS } from "./client-mutants.ts";
 import { CONDITION_MUTANTS } from "./condition-mutants.ts";
