@@ -14,6 +14,7 @@ export const VERDICTS = {
   warned: "differ in a field that a warning names",
   tolerated: "are refused by Compose, and read with a warning about the cause",
   stricter: "are accepted by Compose, but have a value that no container can run with",
+  outdated: "differ in a name with !reset, which Compose 5.5 keeps and its library 2.18 removes",
   different: "differ without a warning, or are refused only by Sagong",
 } as const;
 
@@ -62,6 +63,8 @@ const EXPLAINED_ERRORS: readonly (readonly [RegExp, RegExp])[] = [
 const REFUSED_LATER =
   /expected an absolute path in the container|expected a name or an id|has no services/;
 
+const PAIR_NAME = /\.(?:annotations|args|environment|labels|sysctls)\.(.+)/;
+
 export const PLAIN_INVOCATION: Invocation = {
   cwd: ".",
   files: [],
@@ -74,6 +77,7 @@ export async function compareFolder(
   program: string,
   folder: string,
   invocation: Invocation = PLAIN_INVOCATION,
+  resetNames: ReadonlySet<string> = new Set(),
 ): Promise<Comparison> {
   const cwd = realpathSync(resolve(folder, invocation.cwd));
   const environment = { HOME: homedir(), PWD: cwd, ...invocation.environment };
@@ -94,7 +98,13 @@ export async function compareFolder(
       details: [`only Compose refuses it: ${theirs.text}`],
     };
   }
-  return compareModels(ourFlatModel(ours), theirFlatModel(theirs.text), remarks);
+  const [ourModel, theirModel] = [ourFlatModel(ours), theirFlatModel(theirs.text)];
+  const comparison = compareModels(ourModel, theirModel, remarks);
+  if (comparison.verdict !== "different") return comparison;
+  const withoutReset = (model: FlatModel): FlatModel =>
+    new Map([...model].filter(([field]) => !resetNames.has(PAIR_NAME.exec(field)?.[1] ?? "")));
+  const rest = compareModels(withoutReset(ourModel), withoutReset(theirModel), remarks);
+  return rest.verdict === "different" ? rest : { ...comparison, verdict: "outdated" };
 }
 
 /** Writes a project to a temporary folder, which is kept if there is a difference. */
@@ -107,7 +117,9 @@ export async function compareFiles(
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text);
   }
-  const { verdict, details } = await compareFolder(program, folder, invocation);
+  const resets = [...files.values()].join("").matchAll(/[{,] ?(\w+): !reset/g);
+  const resetNames = new Set(resets.map(([, name = ""]) => name));
+  const { verdict, details } = await compareFolder(program, folder, invocation, resetNames);
   if (verdict === "different")
     return { verdict, details: [...details, `in ${folder}: ${JSON.stringify(invocation)}`] };
   rmSync(folder, { recursive: true });

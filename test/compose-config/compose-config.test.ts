@@ -17,6 +17,18 @@ describe.skipIf(program === "")("importFiles() beside docker-compose config", ()
     expect(results.filter(({ verdict }) => verdict === "same").length).toBeGreaterThan(SEEDS / 2);
   });
 
+  // Compose is no judge of its own bugs. When this test fails, remove the verdict "outdated".
+  it("removes a name with !reset where Compose still keeps it", async () => {
+    const text = ["{A: a}", "{B: b}", "{A: !reset null}"]
+      .map((pairs) => `services: {web: {image: a, environment: ${pairs}}}\n`)
+      .join("---\n");
+    const project = { files: new Map([["compose.yaml", text]]), invocation: PLAIN_INVOCATION };
+    expect(await compareFiles(program, project)).toEqual({
+      verdict: "outdated",
+      details: [`services.web.environment.A: ours undefined, Compose's "a"`],
+    });
+  });
+
   it("refuses what Compose refuses, or names the cause in a warning", async () => {
     const results = [];
     for (const text of ODD_FILES) {

@@ -236,7 +236,7 @@ secrets: {key: {content: x}}
       }),
     );
     expect(losses).toEqual([
-      "services.my_api.develop: is for sagong dev: build the image again after an edit",
+      "services.my_api.develop: is ignored outside sagong dev: build the image again after an edit",
     ]);
     expect(notes).toContain(
       "services.my_api.build: build the image on each node, or push it to a registry: sagong image build --tag my_shop-my_api --file /shop/api/Dockerfile.prod --target app --build-arg 'A=1 2' --build-arg B /shop/api",

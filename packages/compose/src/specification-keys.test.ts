@@ -26,6 +26,10 @@ const KEPT_ANYWAY: Readonly<Record<string, string>> = {
   "web.volumes.0.consistency": "Docker ignores it on Linux",
 };
 
+/** The warning about a key that changes nothing must say so. */
+const SAYS_DROPPED =
+  /ignore|has no (?:effect|equivalent)|not (?:converted|used|exist)|default storage|is named after/;
+
 const FILES = {
   "a.txt": "a",
   "b.txt": "b",
@@ -65,10 +69,22 @@ describe.each([
         const after = convert(group, { [path]: value }, live);
         const warnings = after.losses.filter((loss) => mentionsKey(loss, path));
         if (warnings.some(({ text }) => text.startsWith("is unknown"))) return `${path} is unknown`;
-        return warnings.length > 0 || after.result !== before.result ? [] : path;
+        if (after.result !== before.result) return [];
+        if (warnings.length === 0) return path;
+        const isPlain = warnings.some(({ text }) => SAYS_DROPPED.test(text));
+        return isPlain ? [] : `${path} is dropped, but: ${warnings[0]?.text}`;
       });
     });
     expect(silent.toSorted()).toEqual(Object.keys({ ...KEPT_ANYWAY, ...keptHere }).toSorted());
+  });
+
+  it.each([true, false])("reports a key of a later specification that is %s", (value) => {
+    const unnoticed = GROUPS.flatMap((group) => {
+      const path = pathOf(group, "from_the_future");
+      const { losses } = convert(group, { [path]: value }, live);
+      return losses.some((loss) => mentionsKey(loss, path)) ? [] : path;
+    });
+    expect(unnoticed).toEqual([]);
   });
 
   it("suggests the correct spelling for a misspelled key in every section", () => {
@@ -127,8 +143,8 @@ function convert(
     const result = JSON.stringify([loaded, files.map(({ objects }) => objects), actions]);
     return { result, losses: remarks.filter(({ isLoss }) => isLoss) };
   } catch (error) {
-    // These values are meant to be refused: a required file or folder is missing.
-    if (!(error instanceof ImportError) || !error.message.includes("missing")) throw error;
+    // These values are meant to be refused: `pre_start`, and required files that are missing.
+    if (!(error instanceof ImportError) || !/pre_start|missing/.test(error.message)) throw error;
     return { result: error.message, losses: [] };
   }
 }

@@ -12,7 +12,10 @@ import { canonicalService, type ServiceContext } from "./canonical-service.ts";
 
 const PARTS = ["volumes", "networks", "configs", "secrets"] as const;
 const VALID_NAME = /^[\w.-]+$/;
-const UNSUPPORTED_PARTS = { models: "need Docker Model Runner" };
+const UNSUPPORTED_PARTS = {
+  jobs: "are not converted: use a service with x-schedule or a profile",
+  models: "are ignored: they need Docker Model Runner",
+};
 
 export function canonicalFile(tree: SourceMap, place: ServiceContext): SourceMap {
   const { remarks } = place;

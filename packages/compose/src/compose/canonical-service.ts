@@ -27,7 +27,9 @@ export interface ServiceContext {
 type Canonical = (tree: SourceTree, path: string, place: ServiceContext) => SourceTree;
 
 export function canonicalService(tree: SourceMap, place: ServiceContext): SourceMap {
-  return mapEntries(tree, (value, key) => {
+  // Compose reads `x-develop` as `develop`.
+  const { "x-develop": develop, ...rest } = tree;
+  return mapEntries(develop ? { develop, ...rest } : rest, (value, key) => {
     const form = Object.hasOwn(FORMS, key) && value !== null ? FORMS[key] : undefined;
     return form ? form(value, memberPath(place.path, key), place) : value;
   });

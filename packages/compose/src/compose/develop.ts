@@ -34,7 +34,7 @@ function watchRule(rule: Fields): WatchRule {
     ...(isSync ? { target } : {}),
     ignore: rule.texts("ignore"),
     include: rule.texts("include"),
-    initialSync: rule.flag("initial_sync") ?? false,
+    initialSync: rule.flag("initial_sync") ?? rule.flag("x-initialSync") ?? false,
     ...(action === "sync+exec" ? { exec: command } : {}),
   };
   rule.reportUnreadFields();

@@ -21,8 +21,8 @@ export function hookCommand(hook: Fields): readonly string[] {
   const folder = hook.text("working_dir");
   const variables = variablesOf(hook);
   hook.reportUnreadFields({
-    user: "is that of the container",
-    privileged: "is that of the container",
+    user: "is ignored: that of the container applies",
+    privileged: "is ignored: that of the container applies",
   });
   if (command.length === 0) return command;
   if (folder !== undefined) return ["sh", "-c", IN_FOLDER, folder, ...variables, ...command];

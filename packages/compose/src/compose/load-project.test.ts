@@ -81,12 +81,26 @@ describe("merging", () => {
       { extra_hosts: { h: ["::1", "10.0.0.1"] } },
     ],
     ["build: ./app", "build: {target: t}", { build: { context: "/shop/app", target: "t" } }],
+    ["x-develop: {watch: [a]}", "develop: {watch: [b]}", { develop: { watch: ["a", "b"] } }],
     ["hostname: a", "hostname: null", { hostname: "a" }],
     ["environment: {A: a, B: b}", "environment: {A: !reset null}", { environment: { B: "b" } }],
     ["logging: {driver: a, options: {b: c}}", "logging: {driver: d}", { logging: { driver: "d" } }],
   ])("merges %s with %s", (base, over, fields) => {
     expect(merged(base, over)).toEqual({ image: "x", ...fields });
   });
+
+  it.each([["{A: a, B: b}"], ["[A=a, B=b]"], ["{A: a}", "{B: b}"], ["[A, B=b]", "{A: c}"]])(
+    "removes one variable with !reset after %s",
+    (...earlier) => {
+      const text = [...earlier, "{A: !reset null}"]
+        .map((pairs) => `services: {a: {image: x, environment: ${pairs}}}`)
+        .join("\n---\n");
+      expect(load({ "compose.yaml": text }).model?.services["a"]).toEqual({
+        image: "x",
+        environment: { B: "b" },
+      });
+    },
+  );
 
   it("replaces a whole volume or secret with the same target", () => {
     const text = JSON.stringify(

@@ -65,10 +65,7 @@ function hasOtherDriver({ driver: before }: SourceMap, { driver: after }: Source
   return before !== undefined && after !== undefined && before !== after;
 }
 
-/**
- * Converts `{A: b, C: null}` to `[A=b, C]`. Merged pairs stay a list, because `!reset` of a single
- * name has no effect on lists in Compose.
- */
+/** Converts `{A: b, C: null}` to `[A=b, C]`. */
 export function toPairList(tree: SourceTree): readonly SourceTree[] {
   if (!isSourceMap(tree)) return tree === null ? [] : [tree].flat();
   return Object.entries(tree).map(([name, value]) => {
@@ -77,13 +74,16 @@ export function toPairList(tree: SourceTree): readonly SourceTree[] {
   });
 }
 
-/** Removes the fields at `paths`. A path through a list has no effect. */
+/** Removes the fields at `paths`. In a list of `NAME=value`, a path ends with a name. */
 export function withoutPaths(map: SourceMap, paths: readonly SourcePath[]): SourceMap {
   if (paths.length === 0) return map;
   return mapEntries(map, (value, key) => {
     const inner = pathsBelow(paths, key);
     if (inner.some((path) => path.length === 0)) return undefined;
-    return isSourceMap(value) ? withoutPaths(value, inner) : value;
+    if (isSourceMap(value)) return withoutPaths(value, inner);
+    if (!isSourceList(value)) return value;
+    const names = new Set(inner.filter(({ length }) => length === 1).flat());
+    return value.filter((item) => typeof item !== "string" || !names.has(item.replace(/=.*/s, "")));
   });
 }
 

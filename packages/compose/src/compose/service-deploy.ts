@@ -48,7 +48,7 @@ export function resourcesOf(service: Fields): Container["resources"] {
       `reserves ${amount} ${name}: only its limit ${limit} is used`,
     );
   }
-  limits.reportUnreadFields({ pids: "is limited by the node" });
+  limits.reportUnreadFields({ pids: "is ignored: only the node's limit applies" });
   reservations.reportUnreadFields({ generic_resources: "has no equivalent: use a device plug-in" });
   resources.reportUnreadFields();
   const said = Object.entries(all).filter(([, amounts]) => Object.keys(amounts).length > 0);
@@ -102,13 +102,14 @@ function gpuCount(device: Fields): number {
   const lose = (key: string, why: string): void => device.remarks.addWarning(device.at(key), why);
   const ids = device.texts("device_ids").length;
   const isAll = /^(?:|all|-1)$/.test(device.text("count") ?? "");
-  if (ids > 0) lose("device_ids", "only give the number of GPUs: the device plug-in chooses them");
+  if (ids > 0)
+    lose("device_ids", "are ignored, except for their number: the device plug-in chooses the GPUs");
   else if (isAll) lose("count", ALL_GPUS);
   if (!/^(?:|nvidia)$/.test(device.text("driver") ?? ""))
     lose("driver", "is ignored: the pod asks for nvidia.com/gpu");
   if (device.texts("capabilities").some((name) => name !== "gpu"))
     lose("capabilities", "are ignored, except gpu: set NVIDIA_DRIVER_CAPABILITIES");
-  device.reportUnreadFields({ options: "are set by the device plug-in" });
+  device.reportUnreadFields({ options: "are ignored: the device plug-in sets them" });
   return isAll ? Math.max(1, ids) : (device.integer("count") ?? 0);
 }
 
@@ -140,7 +141,7 @@ function reportFailureSettings(update: Fields, isRelease: boolean): void {
   if ((update.text("failure_action") ?? action) !== action) {
     update.remarks.addWarning(
       update.at("failure_action"),
-      isRelease ? automatic : "is not automatic: use kubectl rollout undo",
+      isRelease ? automatic : "is ignored: use kubectl rollout undo",
     );
   }
   const why = isRelease

@@ -20,7 +20,7 @@ const COMPOSE_MODE = 0o444;
 const KUBERNETES_MODE = 0o644;
 const PERMISSIONS = 0o777;
 const READABLE_BY_ALL = 0o004;
-const FOR_SWARM = "is for Docker Swarm: the content is used as it is";
+const FOR_SWARM = "is ignored: only Docker Swarm uses it";
 const UNSUPPORTED_FIELDS: Readonly<Record<string, string>> = {
   driver: FOR_SWARM,
   driver_opts: FOR_SWARM,

@@ -17,7 +17,10 @@ export function labelsOf(service: Fields): Pick<Workload, "labels" | "annotation
     return false;
   });
   if (!Object.keys(textPairs(deploy, "labels")).every(isTraefikLabel))
-    remarks.addWarning(deploy.at("labels"), "are for Docker Swarm: use the labels of the service");
+    remarks.addWarning(
+      deploy.at("labels"),
+      "are ignored outside Docker Swarm: use the labels of the service",
+    );
   return { ...split, annotations: { ...split.annotations, ...Object.fromEntries(annotations) } };
 }
 

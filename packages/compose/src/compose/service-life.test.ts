@@ -17,7 +17,12 @@ describe("restart policies", () => {
     ["restart: on-failure:3", "on-failure:3"],
     ["restart: always, deploy: {restart_policy: {condition: none}}", "no"],
     ["deploy: {restart_policy: {condition: any}}", "always"],
-    ["restart: on-failure:9, deploy: {restart_policy: {condition: on-failure}}", "on-failure"],
+    ["restart: on-failure:9, deploy: {restart_policy: {condition: on-failure}}", "on-failure:9"],
+    ["restart: always, deploy: {restart_policy: {delay: 5s}}", "always"],
+    ["restart: on-failure:9, deploy: {restart_policy: {max_attempts: 2}}", "on-failure:2"],
+    ["restart: on-failure:9, deploy: {restart_policy: {max_attempts: 0}}", "on-failure"],
+    ["restart: always, deploy: {restart_policy: {condition: on-failure}}", "on-failure"],
+    ["deploy: {restart_policy: {delay: 5s}}", "no"],
     ["deploy: {restart_policy: {condition: on-failure, max_attempts: 2}}", "on-failure:2"],
   ])("converts %s to %s", (keys, policy) => {
     expect(annotationsOf(importOne(keys).objects["Deployment/a"])[RESTART_POLICY]).toBe(policy);

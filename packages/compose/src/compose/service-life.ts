@@ -71,25 +71,29 @@ export function scheduledPolicyOf(
   return { runs: "once", restart: isLimited ? given : { when: "no" }, deadlineSeconds };
 }
 
-/** `deploy.restart_policy` replaces `restart`. Undefined if the service names no policy. */
+/**
+ * Each value in `deploy.restart_policy` replaces its part of `restart`. Undefined if the service
+ * names no policy.
+ */
 function policyOf(service: Fields): RestartPolicy | undefined {
   const plain = readPolicy(service, "restart");
   const fields = service.fields("deploy").fields("restart_policy");
   if (fields.keys.length === 0) return plain;
-  const policy = readPolicy(fields, "condition");
+  const policy = readPolicy(fields, "condition") ?? plain;
   if (!policy)
     fields.remarks.addNote(
       fields.path,
       "has no condition, so the service does not restart, as with Docker Compose",
     );
-  const retries = fields.integer("max_attempts") || undefined;
+  const retries = fields.integer("max_attempts");
   for (const key of ["delay", "window"]) {
     if (fields.text(key) !== undefined)
       fields.remarks.addNote(fields.at(key), "has no effect, as with Docker Compose");
   }
   fields.reportUnreadFields();
-  if (policy?.when === "on-failure") return { ...policy, retries };
-  if (policy?.when === "always" && retries !== undefined)
+  if (policy?.when === "on-failure")
+    return { ...policy, retries: (retries ?? plain?.retries) || undefined };
+  if (policy?.when === "always" && retries)
     fields.remarks.addWarning(
       fields.at("max_attempts"),
       "only applies to the condition on-failure",

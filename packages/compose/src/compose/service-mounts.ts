@@ -105,10 +105,10 @@ function volumeMount(volume: Fields, named: Service, context: ComposeContext): M
   volume.markRead("consistency");
   options.reportUnreadFields({ labels: VOLUME_LABELS });
   for (const fields of [volume, volume.fields("image")]) fields.reportUnreadFields();
-  volume.fields("tmpfs").reportUnreadFields({ mode: "is always 0777" });
+  volume.fields("tmpfs").reportUnreadFields({ mode: "is ignored: the mode is always 0777" });
   bind.reportUnreadFields({
-    recursive: "is always enabled",
-    selinux: "changes no labels of files",
+    recursive: "is ignored: mounts are always recursive",
+    selinux: "is ignored: the files keep their labels",
   });
   if (subPath !== undefined && /^\/|(?:^|\/)\.\.(?:$|\/)/.test(subPath))
     throw unexpectedValueError(

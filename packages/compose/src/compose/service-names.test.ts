@@ -70,6 +70,17 @@ services:
     expect(objects["Service/web-public"]).not.toHaveProperty("spec.ports");
   });
 
+  it("leaves out the service's name in a network with use_service_name_alias: false", () => {
+    const convert = (networks: string) =>
+      importInMemory(`services: {web: {image: a, networks: {${networks}}}}\nnetworks: {n: }`);
+    const { objects, losses } = convert("default: , n: {use_service_name_alias: false}");
+    expect(JSON.stringify(objects)).toMatch(/shop_default=web,shop-web-#\W+shop_n=shop-web-#"/);
+    expect(losses).toEqual([]);
+    expect(convert("n: {use_service_name_alias: false}").losses.join()).toContain(
+      "web still resolves",
+    );
+  });
+
   it("passes host-gateway to the node, and reports names that cannot resolve", () => {
     const { objects, losses } = importInMemory(`
 services:
@@ -86,7 +97,7 @@ services:
     );
     expect(losses.map((loss) => loss.split(":", 2).join(":")).toSorted()).toEqual([
       "services.web.extra_hosts.a_b: is not a host name that Kubernetes accepts",
-      "services.web.networks.default.ipv4_address: is chosen by the cluster",
+      "services.web.networks.default.ipv4_address: is ignored",
       'services.web: "a b" does not resolve',
     ]);
   });

@@ -140,7 +140,8 @@ function annotationsOf(
   const container = service.text("container_name") || `${project.name}-${name}${REPLICA_SUFFIX}`;
   const names = new Map(
     networks?.map(({ name: network, settings }) => {
-      const all = new Set([name, container, ...(settings?.texts("aliases") ?? [])]);
+      const first = settings?.flag("use_service_name_alias") === false ? [] : [name];
+      const all = new Set([...first, container, ...(settings?.texts("aliases") ?? [])]);
       return [network, [...all].filter((one) => checkDnsName(one, service))];
     }),
   );
@@ -152,6 +153,11 @@ function annotationsOf(
     [HOST_GATEWAY]: gateways.map((entry) => entry.name).join(","),
   };
   const own = [...names.values()].flat().filter((one) => !one.endsWith(REPLICA_SUFFIX));
+  if (names.size > 0 && !own.includes(name) && isPeerName(name))
+    remarks.addWarning(
+      service.at("networks"),
+      `use_service_name_alias is false in all of them, but ${label} still resolves: it names a Service`,
+    );
   const lost = [
     ...new Set([...own, ...linksOf(service).keys(), ...gateways.map((one) => one.name)]),
   ].filter((one) => one.toLowerCase() !== label);

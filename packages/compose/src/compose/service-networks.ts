@@ -16,7 +16,7 @@ export interface NetworkMembership extends Network {
   readonly settings?: Fields;
 }
 
-const NO_FIXED_ADDRESSES = "is chosen by the cluster: use the name of the service";
+const NO_FIXED_ADDRESSES = "is ignored: use the name of the service";
 const NETWORK_FIELDS: Readonly<Record<string, string>> = {
   driver_opts: "has no equivalent: all pods are in the cluster's network",
   enable_ipv6: "has no effect: the names of services lead to IPv4 addresses",
@@ -30,7 +30,7 @@ const MEMBERSHIP_FIELDS: Readonly<Record<string, string>> = {
   ipv4_address: NO_FIXED_ADDRESSES,
   ipv6_address: NO_FIXED_ADDRESSES,
   link_local_ips: NO_FIXED_ADDRESSES,
-  mac_address: "is chosen by the network",
+  mac_address: "is ignored: the network chooses it",
 };
 
 /** The networks of each service, by its name. Undefined for a service in the machine's network. */
@@ -61,7 +61,7 @@ function ownNetworks(service: Fields, context: ComposeContext): readonly Network
     .toSorted((one, other) => priorityOf(other) - priorityOf(one))
     .map((key) => {
       const settings = networks.fields(key);
-      settings.markRead("aliases", "priority");
+      settings.markRead("aliases", "priority", "use_service_name_alias");
       settings.reportUnreadFields(MEMBERSHIP_FIELDS);
       return { ...readNetwork(key, context), settings };
     });

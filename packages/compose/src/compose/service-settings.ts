@@ -70,7 +70,7 @@ function lifecycleOf(service: Fields): ContainerSettings["lifecycle"] {
   const found = Object.entries(hooks).flatMap(([name, key]) => {
     const [hook, ...others] = service.mapList(key);
     for (const other of others)
-      service.remarks.addWarning(other.path, "is an additional one: a container can have only one");
+      service.remarks.addWarning(other.path, "is ignored: a container can have only one");
     if (!hook) return [];
     const command = hookCommand(hook);
     if (command.length === 0)

@@ -140,12 +140,10 @@ export class Fields {
       const tree = this.#map[key];
       if (this.#read.has(key) || key.startsWith("x-") || isEmptyValue(tree)) continue;
       const reason = entryReason(reasons, key);
+      // The listed flags are false by default. An unknown one may be true by default.
+      if (tree === "false" && reason !== undefined) continue;
       const known = [...this.#read, ...Object.keys(reasons)];
-      const suggestion = reason === undefined ? didYouMean(key, known) : "";
-      // A flag that is set to false needs no equivalent, so it is reported only if its name looks
-      // misspelled.
-      if (tree === "false" && suggestion === "") continue;
-      this.remarks.addWarning(this.at(key), reason ?? `is unknown${suggestion}`);
+      this.remarks.addWarning(this.at(key), reason ?? `is unknown${didYouMean(key, known)}`);
     }
   }
 

@@ -7,7 +7,7 @@ export const SPECIFICATION_KEYS = `
 - at: ""
   keys: {version: "3.8", name: other, include: [other.yaml], services: {web: {image: b}},
     models: {m: {model: a}}, networks: {n: {}}, volumes: {data: {name: a}},
-    secrets: {s: {file: b.txt}}, configs: {c: {file: b.txt}}}
+    secrets: {s: {file: b.txt}}, configs: {c: {file: b.txt}}, jobs: {j: {image: a}}}
   with: {networks.n.internal: true, web.networks: [n], web.volumes: ["data:/v"],
     web.secrets: [s], web.configs: [c]}
 - at: include.0
@@ -62,8 +62,8 @@ export const SPECIFICATION_KEYS = `
     profiles: [a], provider: {type: a}, pull_policy: daily, pull_refresh_after: 1h, read_only: true,
     restart: always, runtime: a, scale: 2, secrets: [s], security_opt: ["label=disable"], shm_size: 1g,
     stdin_open: true, stop_grace_period: 1m, stop_signal: SIGINT, storage_opt: {size: 1g},
-    sysctls: {net.core.somaxconn: 1}, tmpfs: /a, tty: true, ulimits: {nofile: 1}, use_api_socket: true,
-    user: a, userns_mode: host, uts: host, volumes: ["data:/v"], volumes_from: [db], working_dir: /a}
+    sysctls: {net.core.somaxconn: 1}, tmpfs: /a, tty: true, ulimits: {nofile: 1}, umask: "0027",
+    use_api_socket: true, user: a, userns_mode: host, uts: host, volumes: ["data:/v"], volumes_from: [db], working_dir: /a}
 - at: web.blkio_config
   keys: {weight: 10, weight_device: [{path: /a}], device_read_bps: [{path: /a}],
     device_read_iops: [{path: /a}], device_write_bps: [{path: /a}], device_write_iops: [{path: /a}]}
@@ -124,7 +124,6 @@ export const SPECIFICATION_KEYS = `
   keys: &hook {command: b, user: a, privileged: true, working_dir: /a, environment: {A: b}}
 - {at: web.post_start.0, with: {web.post_start.0.command: a}, keys: *hook}
 - {at: web.pre_stop.0, with: {web.pre_stop.0.command: a}, keys: *hook}
-- {at: web.pre_start.0, keys: {<<: *hook, image: b, per_replica: true}}
 - {at: web.devices.0, keys: {source: /dev/a, target: /dev/b, permissions: r}}
 - {at: web.env_file.0, with: {web.env_file.0.path: a.env}, keys: {path: sub/.env, format: raw}}
 - {at: web.env_file.0, with: {web.env_file.0: {path: missing.env, required: false}}, keys: {required: true}}
@@ -140,7 +139,7 @@ export const SPECIFICATION_KEYS = `
   with: {web.networks: {default: {}, n: {}}}
   keys: {aliases: [a], interface_name: a, ipv4_address: 10.0.0.2, ipv6_address: "fd00::2",
     link_local_ips: [169.254.0.2], mac_address: "02:00:00:00:00:01", driver_opts: {a: b}, priority: 1,
-    gw_priority: 1}
+    gw_priority: 1, use_service_name_alias: false}
 - at: web.ports.0
   with: {web.ports.0: {target: 80, published: 80}}
   keys: {name: a, mode: host, host_ip: 10.0.0.1, target: 81, published: 81, protocol: udp, app_protocol: http}
