@@ -1,4 +1,3 @@
-// secret-copy.ts
 import { controller, kind } from "sagong/operator";
 
 export const SecretCopy = kind({

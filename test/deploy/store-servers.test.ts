@@ -2,10 +2,9 @@
  * Types the guides "Operating the store" and "Security of the store" on a laptop, for servers with
  * systemd and sshd. No command is retried. The steps build on each other.
  */
-import { readFileSync } from "node:fs";
 import { inspectNode, writeArchive } from "@sagong/orchestrator/archive";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { PageShell, stepsOf } from "../machines/support/page-shell.ts";
+import { PageShell, readPage, stepsOf } from "../machines/support/page-shell.ts";
 import { findArchiveNode } from "../support/archive-node.ts";
 import { hasBuckets, startBucket } from "../support/buckets.ts";
 import { repositoryRoot } from "../support/repository-root.ts";
@@ -43,8 +42,7 @@ describe.skipIf(!hasSites() || !findTool("etcdctl"))(
       heading: string,
       edit = (text: string) => text,
     ): Promise<number> => {
-      const text = readFileSync(`${repositoryRoot()}/docs/store/${page}.md`, "utf8");
-      const section = text.split(/^##+ /m).find((one) => one.startsWith(`${heading}\n`)) ?? "";
+      const section = readPage(`store/${page}#${heading}`);
       const steps = stepsOf(withServers(edit(section)));
       expect(steps).not.toEqual([]);
       for (const step of steps) expect(await shell.runStep(step)).toBe(step.shown);
@@ -178,7 +176,7 @@ describe.skipIf(!hasSites() || !findTool("etcdctl"))(
           .replaceAll("```bash", "```sh")
           .replaceAll(/^(AWS_\w+)=.*/gm, (_, name: string) => `${name}=${bucket.env[name]}`);
       await type(`export AWS_SESSION_TOKEN= AWS_ENDPOINT_URL_S3=`);
-      await typeSection("../operate/backups", "Back up to a bucket", withBucket);
+      await typeSection("backups", "Back up to a bucket", withBucket);
       await type("etcdctl put saved yes");
       const { a, b, c } = site.servers;
       await a.runOrThrow("systemctl disable --now sagong-backup");
@@ -187,7 +185,7 @@ describe.skipIf(!hasSites() || !findTool("etcdctl"))(
       for (const server of [a, b, c])
         expect(await server.runOrThrow("systemctl start sagong-store || echo no")).toBe("no");
       expect(await install("10.0.0.1")).toContain("has lost its data");
-      await typeSection("recovery", "All disks are lost", withBucket);
+      await typeSection("backups", "All disks are lost", withBucket);
       expect(await type("etcdctl get saved --print-value-only")).toBe("yes\n");
     });
 
@@ -207,7 +205,7 @@ describe.skipIf(!hasSites() || !findTool("etcdctl"))(
     it("restores a backup with its users", async () => {
       const save = "ETCDCTL_ENDPOINTS=https://10.0.0.4:2379 etcdctl snapshot save backup.db";
       expect(await type(`${save} && etcdctl put greeting later`)).toMatch(/OK\n$/);
-      await typeSection("operating", "Restore a backup");
+      await typeSection("backups", "On servers", (text) => text.replace("```bash", "```sh"));
       await retryUntil("the restored members serve", WAIT_MS, async () => {
         expect(await type("etcdctl get greeting --print-value-only")).toBe("hello\n");
       });

@@ -170,7 +170,7 @@ describe.skipIf(!canRun)("on kube-apiserver", { timeout: 2 * WAIT_MS }, () => {
   });
 
   it("the documented roles lack only the optional rights", async () => {
-    const page = readFileSync(join(repositoryRoot(), "docs/develop/your-cluster.md"), "utf8");
+    const page = readFileSync(join(repositoryRoot(), "docs/develop/why.md"), "utf8");
     writeFileSync(`${folder}/reader.yaml`, /```yaml\n(.*?)```/s.exec(page)?.[1] ?? "");
     await type("kubectl create namespace shop");
     for (const line of page.match(/^kubectl .*/gm) ?? []) await type(line);

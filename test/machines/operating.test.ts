@@ -7,8 +7,8 @@ import { findTool } from "../support/tools.ts";
 import { retryUntil } from "../support/until.ts";
 
 const PAGES = [
-  ["reference/store/members", "operate/backups", "store/recovery"],
-  ["store/from-etcd", "reference/store/migration"],
+  ["store/operating#Start members by hand", "store/backups", "store/recovery"],
+  ["store/from-etcd"],
 ];
 const STEP_LIMIT_MS = 120_000;
 const PAGE_LIMIT_MS = 600_000;

@@ -10,7 +10,6 @@ const examples = docExamples();
 it.each([
   ["docs/develop/operators.md", "site/site.ts"],
   ["docs/develop/operators.md", "site/site.test.ts"],
-  ["docs/develop/operators.md", "secret-copy/secret-copy.ts"],
 ])("%s shows examples/%s", (page, file) => {
   const read = (path: string): string => readFileSync(join(repositoryRoot(), path), "utf8");
   expect(read(page)).toContain(`\n${read(`examples/${file}`)}\`\`\`\n`);

@@ -1,4 +1,4 @@
-/** Compares docs/reference/kubernetes.md with the kinds that the server provides. */
+/** Compares docs/reference/compatibility.md with the kinds that the server provides. */
 import { readFileSync } from "node:fs";
 import { apiVersionOf, type ServedDefinition } from "@sagong/api";
 import { BUILT_IN_KINDS } from "@sagong/api/kinds";
@@ -6,7 +6,7 @@ import { loadSchema } from "@sagong/api/load-schema";
 import { expect, it } from "vitest";
 
 const PAGE = readFileSync(
-  new URL("../../../docs/reference/kubernetes.md", import.meta.url),
+  new URL("../../../docs/reference/compatibility.md", import.meta.url),
   "utf8",
 );
 

@@ -69,10 +69,10 @@ afterAll(async () => {
 });
 
 it.skipIf(process.platform !== "linux")(
-  "docs/operate/monitoring.md lists exactly the etcd metrics that a member lacks",
+  "docs/store/monitoring.md lists exactly the etcd metrics that a member lacks",
   () => {
     const names = read("./etcd-metric-names.txt").trim().split("\n");
-    const [, section = ""] = read("../../../docs/operate/monitoring.md").split(
+    const [, section = ""] = read("../../../docs/store/monitoring.md").split(
       "## Metrics of etcd that the store lacks",
     );
     const cells = [...section.matchAll(/^\| (`.*?) \|/gm)].map(([, cell]) => cell).join(" ");

@@ -19,7 +19,7 @@ copy-from-image image-volumes anonymous-volumes | pod | you | [volumes as in Doc
 volume-owners | pod | you | [owners of files](extensions.md#owners-of-secrets-and-config-maps)
 backup backup-dump backup-pause backup-restore | pod | you | [backups of volumes](extensions.md#backups)
 stays-on-full-disk | pod | you | [avoid eviction](extensions.md#stay-on-a-full-disk)
-simulate | pod | you | the pod's behaviour on a [simulated node](../develop/testing.md)
+simulate | pod | you | the pod's behaviour on a [simulated node](../develop/testing.md#simulated-nodes)
 restart-on-change | workload | you | [restart on new configuration](extensions.md#restart-after-a-change-of-configuration)
 firewall-allow | Node | you | [admit addresses](../operate/machines.md#close-the-ports) to a closed machine
 recreate | Service, Job | you | [change immutable fields](extensions.md#recreate-a-service-or-a-job)

@@ -249,10 +249,14 @@ export function memoryTable({ machine, options, results }) {
 /** @param {import("../../bench/limits/result-table.mjs").LimitsRecord} record */
 export function limitsResults({ machine, load, results }) {
   const head = COLUMNS.map((title, at) => (at === 0 ? title : `${title}:`));
+  const stretchOf = (/** @type {(typeof results)[number]} */ { limit, past }) =>
+    Math.max(limit.stretchMs, past?.stretchMs ?? 0);
+  const longest = results.toSorted((a, b) => stretchOf(b) - stretchOf(a)).slice(0, 5);
   const failing = results.flatMap((one) => failuresOf(one).map((why) => `- ${one.name}: ${why}`));
   return [
     `On ${machine.date}: ${machineText(machine)}, load average ${load}. Times are in milliseconds.`,
-    table(head, results.map(cellsOf)),
+    `These are the five of ${results.length} rows with the longest stretch:`,
+    table(head, longest.map(cellsOf)),
     failing.length === 0 ? "All rows pass." : `These rows fail:\n\n${failing.join("\n")}`,
   ].join("\n\n");
 }

@@ -30,16 +30,23 @@ const STEP = /^```sh\n([\s\S]*?)^```$(?:\n\n^```text\n([\s\S]*?)^```$)?/gm;
 const PORT = /(?<=127\.0\.0\.1:)\d+/g;
 const END = "== end of the step, with";
 
-/** Steps of several pages that continue each other. */
+/** Steps of several pages that continue each other. `PAGE#Heading` names one section. */
 export async function readPages(names: readonly string[]): Promise<readonly PageStep[]> {
-  const text = names
-    .map((name) => readFileSync(join(repositoryRoot(), `docs/${name}.md`), "utf8"))
-    .join("\n");
+  const text = names.map(readPage).join("\n");
   const named = [...new Set(text.match(PORT))];
   const free = await freePorts(named.length);
   const own = new Map(named.map((port, i) => [port, String(free[i])]));
   const page = text.replaceAll(PORT, (port) => own.get(port) ?? port);
   return stepsOf(page);
+}
+
+export function readPage(name: string): string {
+  const [page, heading] = name.split("#");
+  const text = readFileSync(join(repositoryRoot(), `docs/${page}.md`), "utf8");
+  if (heading === undefined) return text;
+  const section = text.split(/^##+ /m).find((one) => one.startsWith(`${heading}\n`));
+  if (section === undefined) throw new Error(`docs/${page}.md has no heading "${heading}"`);
+  return section;
 }
 
 export function stepsOf(page: string): readonly PageStep[] {

@@ -1,4 +1,4 @@
-/** Past vulnerabilities of Kubernetes in the validation of writes. docs/reference/store/control-plane-security.md lists them. */
+/** Past vulnerabilities of Kubernetes in the validation of writes. SECURITY.md refers to them. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Answer, openServer, type ServerFixture, textAt } from "../fixture.ts";
 import { CONFIG_MAPS, configMap, PODS } from "../objects.ts";

@@ -1,4 +1,4 @@
-/** Past vulnerabilities of Kubernetes in the mapping of paths and names to objects. docs/reference/store/control-plane-security.md lists them. */
+/** Past vulnerabilities of Kubernetes in the mapping of paths and names to objects. SECURITY.md refers to them. */
 import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
 import { realClock } from "@sagong/base/real";
 import { schemalessDefinition, serveCustomResources } from "@sagong/fixtures/custom-resources";

@@ -1,6 +1,6 @@
 /**
  * Past Kubernetes vulnerabilities in requests that the API server sends to other servers on a
- * user's behalf. docs/reference/store/control-plane-security.md lists them.
+ * user's behalf. SECURITY.md refers to them.
  */
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
