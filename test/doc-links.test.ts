@@ -35,6 +35,16 @@ it("each path under packages/, scripts/ or test/ that the docs mention exists", 
   expect(missing).toEqual([]);
 });
 
+it("each file that a design chapter names below its package exists", () => {
+  const paths = pages.flatMap((page) => {
+    const text = proseOf(page);
+    const base = /Paths in this chapter are below `(\S+)`/.exec(text)?.[1];
+    return base ? (text.match(/(?<=`)[\w/-]+\.ts(?=`)/g) ?? []).map((one) => `${base}/${one}`) : [];
+  });
+  expect(paths).not.toEqual([]);
+  expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
+});
+
 /** Returns the page without its code blocks. */
 function proseOf(page: string): string {
   return readFileSync(join(root, page), "utf8").replaceAll(/^ *```[^]*?^ *```$/gm, "");

@@ -197,7 +197,7 @@ describe("tidy", () => {
   it("the store and the orchestrator do not name the app platform", () => {
     const packages = Object.keys(PACKAGE_IMPORTS);
     const core = packages.slice(0, packages.indexOf("addons"));
-    const faults = [...sources, ...core.map((name) => `packages/${name}/README.md`)]
+    const faults = sources
       .filter((path) => core.includes(path.split("/")[1] ?? "") && !(path in LIBRARY_IMPORTS))
       .flatMap((path) => {
         // A phrase may continue on the next line of a comment.
@@ -478,42 +478,14 @@ describe("tidy", () => {
     const unused = Object.keys(dependencies).filter(
       (name) => !sources.some((path) => read(path).includes(`"${name}"`)),
     );
-    // Scans depend on the internals of this base of classic-level (docs/decisions/0032).
+    // Scans depend on the internals of this base of classic-level (docs/design/storage.md).
     expect(unused).toEqual(["abstract-level"]);
   });
 
-  it("each package's README names all of its folders, and names only files that exist", () => {
-    const faults = Object.keys(PACKAGE_IMPORTS).flatMap((name) => {
-      const folder = `packages/${name}`;
-      const text = read(`${folder}/README.md`);
-      const firstCells =
-        text
-          .split("\n## Map\n")[1]
-          ?.split("\n## ")[0]
-          ?.match(/^\|[^|]*/gm) ?? [];
-      const mapped = firstCells.join().match(/(?<=`)[\w./-]+(?=`)/g) ?? [];
-      const files = text.match(/(?<=`)[\w./-]+\.tsx?(?=`)/g) ?? [];
-      const folders = sources.flatMap(
-        (path) => new RegExp(`^${folder}/src/([^/]+)/`).exec(path)?.[1] ?? [],
-      );
-      const exists = (path: string) =>
-        [`${folder}/src`, folder, "."].some((base) => existsSync(join(root, base, path)));
-      return [
-        ...[...new Set(folders)]
-          .filter((one) => !mapped.some((path) => path.split("/")[0] === one))
-          .map((one) => `${folder}/README.md: add ${one} to the map`),
-        ...[...mapped, ...files]
-          .filter((path) => !exists(path))
-          .map((path) => `${folder}/README.md: ${path} does not exist`),
-      ];
-    });
-    expect(faults).toEqual([]);
-  });
-
-  it("ARCHITECTURE.md lists the packages in order, and names only files that exist", () => {
-    const text = read("ARCHITECTURE.md");
-    expect(text.match(/(?<=\(packages\/)\w+(?=\/README)/g)).toEqual(Object.keys(PACKAGE_IMPORTS));
-    const paths = text.match(/(?<=`)(?:packages|test)\/[\w./-]+(?=`)/g) ?? [];
+  it("ARCHITECTURE.md lists the packages in order, each with a place to start that exists", () => {
+    const rows = [...read("ARCHITECTURE.md").matchAll(/^\| `(\w+)` .*\| `(\S+)` +\|$/gm)];
+    expect(rows.map(([, name]) => name)).toEqual(Object.keys(PACKAGE_IMPORTS));
+    const paths = rows.map(([, name, start]) => `packages/${name}/src/${start}`);
     expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
   });
 });

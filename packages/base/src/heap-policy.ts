@@ -1,6 +1,9 @@
 /**
- * The flags of V8 for each role of a process (docs/decisions/0010). They are set once, at the start.
+ * The flags of V8 for each role of a process. They are set once, at the start.
  * They only trade memory for speed: every command also works without them.
+ *
+ * Pretenuring is off, because requests look long-lived during a start, and V8 then allocates later ones
+ * in the old generation. Array buffers count as growth, or each 64 MiB of them would cause a full collection.
  */
 
 /** The version of Node.js whose flags were checked. Another one may lack a flag, or give it another meaning. */

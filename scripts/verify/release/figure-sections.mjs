@@ -13,7 +13,6 @@ export const PAGES_WITH_FIGURES = [
   "docs/reference/conformance.md",
   "docs/reference/performance.md",
   "docs/reference/limits.md",
-  "docs/contribute/benchmarks.md",
 ];
 
 /** The bars of the README's chart by step, so that one step can be measured again alone. */

@@ -2,7 +2,7 @@
  * Repairs a member whose state is damaged. The member stops serving clients, and gives up
  * leadership as soon as a peer can take over. It then replaces its state with a peer's state and
  * reports the result. It keeps its log with everything that it has acknowledged.
- * docs/decisions/0018 explains why that is enough.
+ * docs/design/consensus.md explains why that is enough.
  */
 import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
 import { type RaftNode, SnapshotRefusedError } from "@sagong/raft";

@@ -1,6 +1,6 @@
 /**
  * A state machine whose state can be discarded and restored from another member. Meanwhile, this
- * member continues to store its log, to acknowledge entries and to vote (docs/decisions/0018):
+ * member continues to store its log, to acknowledge entries and to vote (docs/design/consensus.md):
  *
  *     applying ──hold──▶ held: entries wait ──a snapshot, then the waiting entries──▶ applying
  *

@@ -165,7 +165,7 @@ export const MEMBERSHIP_FAULTS: readonly Fault[] = [
     name: "joint-change-crash",
     items: ["joint change with crash"],
     isCovered:
-      "one member at a time is changed, so that nothing is joint (packages/raft/README.md)",
+      "one member at a time is changed, so that nothing is joint (docs/design/consensus.md)",
   },
   emptyDirectoryFault("wiped-member-rejoins", {
     item: "wiped member rejoining with old id",

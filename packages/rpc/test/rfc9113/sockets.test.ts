@@ -35,7 +35,7 @@ describe("a server's socket", () => {
     return socket;
   };
 
-  it("answers earlier frames, then closes after a GOAWAY with an error", async () => {
+  it("§5.4.1: answers earlier frames, then closes after a GOAWAY with an error", async () => {
     const socket = openSocket();
     socket.write(concatBytes([ping(), data(0), ping()]));
     const types = (await framesOf(socket)).map(({ type }) => type);
@@ -43,7 +43,7 @@ describe("a server's socket", () => {
     expect(types.filter((type) => type === Type.ping)).toHaveLength(1);
   });
 
-  it("closes even if the client keeps sending", async () => {
+  it("§5.4.1: closes even if the client keeps sending", async () => {
     const socket = openSocket();
     socket.on("error", () => {}); // The test writes to a closed socket on purpose.
     socket.write(data(0));
@@ -53,7 +53,7 @@ describe("a server's socket", () => {
     expect((await frames).at(-1)?.type).toBe(Type.goaway);
   });
 
-  it("sends GOAWAY without an error before a graceful close", async () => {
+  it("§6.8: sends GOAWAY without an error before a graceful close", async () => {
     const own = createHttp2Server({ services: [] });
     const { port: ownPort } = await own.listen({ host: "127.0.0.1", port: 0 });
     const socket = connect(ownPort, "127.0.0.1");

@@ -1,6 +1,6 @@
 /**
  * The user, network and mount namespaces for a rootless cluster whose pods have their own networks
- * (docs/decisions/0028). All components run inside these namespaces. The supervisor stays outside.
+ * (docs/design/control-loops.md). All components run inside these namespaces. The supervisor stays outside.
  */
 import { mkdirSync } from "node:fs";
 import { errorText } from "@sagong/base";

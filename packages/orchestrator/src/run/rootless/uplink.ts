@@ -3,7 +3,7 @@
  * turn its IPv4 packets into sockets of this user. They get no access to the machine's localhost.
  *
  * slirp4netns comes first, because Debian 12's pasta mishandles half-closed connections
- * (docs/decisions/0028). pasta also ends if the machine has no default route. So the programs are tried in turn
+ * (docs/design/control-loops.md). pasta also ends if the machine has no default route. So the programs are tried in turn
  * for as long as the cluster runs.
  */
 import { spawn } from "node:child_process";
