@@ -23,6 +23,13 @@ describe("docs/store/guarantees.md", () => {
     expect(listed.filter((text) => !hasCheck(text))).toEqual([]);
   });
 
+  it("names each violation that the store's checks report", () => {
+    const reported = read(`${CHECKERS}/check/guarantees.ts`).match(/(?<=^ {2}"?)[a-z-]+(?="?:)/gm);
+    const named = namesIn(promises);
+    // This one reports a fault of the recording, and is no promise of the store.
+    expect(reported?.filter((name) => !named.includes(name))).toEqual(["history-complete"]);
+  });
+
   it("names only files that exist", () => {
     const paths = namesIn(promises)
       .filter(isFile)
