@@ -3,7 +3,6 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { describeMachine, drawMachine, QUIRKS } from "./matrix/draw-machine.ts";
 import { DIMENSIONS, ROWS, valuesOf } from "./matrix/rows.ts";
-import { RUNS } from "./matrix/vm/guest-names.ts";
 import { repositoryRoot } from "./support/repository-root.ts";
 
 describe("the rows of the matrix", () => {
@@ -21,8 +20,6 @@ describe("the rows of the matrix", () => {
 
   it("match the rows in docs/reference/platforms.md", () => {
     expect(tableWithColumn("Node")).toEqual(ROWS.map(valuesOf));
-    const runs = tableWithColumn("run").map((cells) => cells.slice(0, 2));
-    expect(runs).toEqual(Object.entries(RUNS));
   });
 });
 

@@ -14,7 +14,7 @@ export function sidebarOf(contents) {
 
 /** @param {string} section */
 function groupOf(section) {
-  const items = [...section.matchAll(/^\| \[(.+?)\]\((.+?)\)/gm)].map(
+  const items = [...section.matchAll(/^- \[(.+?)\]\((.+?)\)/gm)].map(
     ([, title = "", link = ""]) => ({
       text: title.replaceAll("`", ""),
       link: `/${sitePathOf(join("docs", link)).replace(/(?:index)?\.md$/, "")}`,

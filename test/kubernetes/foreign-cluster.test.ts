@@ -2,7 +2,7 @@
  * `why` and `status` on the original control plane, after changes by kubectl and Helm. The tests run
  * the advice, apply the documented role, and read kube-apiserver's audit log.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -171,7 +171,7 @@ describe.skipIf(!canRun)("on kube-apiserver", { timeout: 2 * WAIT_MS }, () => {
 
   it("the documented roles lack only the optional rights", async () => {
     const page = readFileSync(join(repositoryRoot(), "docs/develop/why.md"), "utf8");
-    writeFileSync(`${folder}/reader.yaml`, /```yaml\n(.*?)```/s.exec(page)?.[1] ?? "");
+    copyFileSync(join(repositoryRoot(), "examples/rights/reader.yaml"), `${folder}/reader.yaml`);
     await type("kubectl create namespace shop");
     for (const line of page.match(/^kubectl .*/gm) ?? []) await type(line);
     const text = await waitForOutput("sagong why --as ann", /bad MODE/);

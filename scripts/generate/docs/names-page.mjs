@@ -17,7 +17,7 @@ names-service | pod | you | [names that lead to a Service](extensions.md#one-add
 offer-network join-network | pod | you | [share a network](extensions.md#share-a-pods-network)
 copy-from-image image-volumes anonymous-volumes | pod | you | [volumes as in Docker](extensions.md#new-volumes-with-the-images-files)
 volume-owners | pod | you | [owners of files](extensions.md#owners-of-secrets-and-config-maps)
-backup backup-dump backup-pause backup-restore | pod | you | [backups of volumes](extensions.md#backups)
+backup backup-dump backup-pause backup-restore | pod | you | [backups of volumes](../operate/backups.md#in-manifests)
 stays-on-full-disk | pod | you | [avoid eviction](extensions.md#stay-on-a-full-disk)
 simulate | pod | you | the pod's behaviour on a [simulated node](../develop/testing.md#simulated-nodes)
 restart-on-change | workload | you | [restart on new configuration](extensions.md#restart-after-a-change-of-configuration)

@@ -14,9 +14,19 @@ export function unappliedFieldsTable() {
       const names = annotation
         ? `annotation \`${annotation.replace(/\/$/, "/*")}\``
         : fields.replaceAll(/\S+/g, "`$&`").replaceAll(" ", ", ");
-      return [type.split(".").at(-1) ?? "", names, by, why];
+      return { names: `${type.split(".").at(-1)}: ${names}`, by, why };
     }),
   );
-  const kinds = [...IGNORED_GATEWAY_RESOURCES].map(([name, why]) => [name, "all", "warning", why]);
-  return table(["type", "fields", "report", "limit"], [...rows, ...kinds]);
+  const kinds = [...IGNORED_GATEWAY_RESOURCES].map(([names, why]) => ({
+    names,
+    by: "warning",
+    why,
+  }));
+  const groups = Map.groupBy([...rows, ...kinds], ({ by, why }) => `${by} ${why}`);
+  const merged = [...groups.values()].map((group) => [
+    group.map(({ names }) => names).join("; "),
+    group[0]?.by ?? "",
+    group[0]?.why ?? "",
+  ]);
+  return table(["fields or kinds", "report", "limit"], merged);
 }

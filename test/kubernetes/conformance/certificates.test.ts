@@ -5,7 +5,7 @@ import { certificatesIn } from "@sagong/client/pki";
 import { GO_AUTHORITY, issuedStatus, POD_REQUEST } from "@sagong/fixtures/pod-certificates";
 import { testAuthority } from "@sagong/rpc/testing";
 import { beforeAll, describe, expect, it } from "vitest";
-import { parseAllDocuments } from "yaml";
+import { parse, parseAllDocuments } from "yaml";
 import { expectLifecycle, expectStatusEndpoint } from "./lifecycle.ts";
 import { podSpec } from "./pod-spec.ts";
 import { testCluster } from "./test-cluster.ts";
@@ -162,11 +162,13 @@ describe.concurrent("pod certificates", () => {
 
   // Kubernetes: Projected PodCertificate should allow server and client pods to establish an mTLS connection
   it("let the guide's two pods speak mutual TLS", async () => {
-    const guide = readFileSync(
-      new URL("../../../docs/operate/pod-certificates.md", import.meta.url),
-      "utf8",
-    );
-    for (const document of parseAllDocuments(/```yaml\n([^]*?)```/.exec(guide)?.[1] ?? "")) {
+    const read = (path: string): string =>
+      readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
+    const documents = parseAllDocuments(read("examples/mtls/pods.yaml"));
+    const [, shown = ""] =
+      /```yaml\n([^]*?)```/.exec(read("docs/operate/pod-certificates.md")) ?? [];
+    expect(documents[1]?.toJS().spec).toMatchObject(parse(shown));
+    for (const document of documents) {
       const object = document.toJS();
       await cluster.api.create(`${CORE}/${object.kind.toLowerCase()}s`, object);
     }
