@@ -261,8 +261,8 @@ export interface Column<T extends KubeObject> {
   readonly type: "boolean" | "date" | "integer" | "number" | "string";
   /** 1: shown only with `-o wide`. */
   readonly priority: 0 | 1;
-  /** The cell's value. Null if the object has none. */
-  cell(object: T, nowMs: number): string | Integer | boolean | null;
+  /** The cell's value. Null if the object has none. `listed` returns all objects of the table. */
+  cell(object: T, nowMs: number, listed?: () => readonly T[]): string | Integer | boolean | null;
 }
 
 /** A subresource is a part of an object, or an action on an object. It has its own URL. */

@@ -5,6 +5,7 @@ import type { KubeObject } from "../resource.ts";
 export interface TableOptions {
   readonly columns: readonly Column<KubeObject>[];
   readonly nowMs: number;
+  readonly listed?: () => readonly KubeObject[];
   readonly includeObject: "None" | "Metadata" | "Object";
   readonly resourceVersion: string | undefined;
   readonly continue?: string | undefined;
@@ -44,7 +45,7 @@ export function tableOf(
 
 export function rowOf(object: KubeObject, options: TableOptions): Record<string, unknown> {
   const { columns, nowMs, includeObject, version } = options;
-  const cells = columns.map((column) => column.cell(object, nowMs));
+  const cells = columns.map((column) => column.cell(object, nowMs, options.listed));
   if (includeObject === "None") return { cells };
   return { cells, object: includeObject === "Object" ? object : partialMetadata(object, version) };
 }

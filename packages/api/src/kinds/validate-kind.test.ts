@@ -4,6 +4,8 @@ import type { Deployment } from "../gen/apps-v1.ts";
 import type { Pod } from "../gen/core-v1.ts";
 import { DEPLOYMENT } from "../kinds/apps/deployment.ts";
 import { POD } from "../kinds/core/pod.ts";
+import { FieldErrors } from "../validation/field-errors.ts";
+import { VOLUME_ATTACHMENT } from "./storage/volume-attachment.ts";
 
 /** An object from an old release that did not validate probes, finalizers and resources yet. */
 const metadata = { name: "old", namespace: "default", finalizers: ["foo"] };
@@ -45,4 +47,12 @@ describe("an object that was stored before a rule existed", () => {
       'metadata.finalizers[1]: Invalid value: "bar": name is neither a standard finalizer name nor is it fully qualified',
     ]);
   });
+});
+
+it("the error for a long message of a volume attachment names the real limit", () => {
+  const errors = new FieldErrors();
+  const spec = { attacher: "a", nodeName: "n", source: { persistentVolumeName: "v" } };
+  const status = { attached: false, attachError: { message: "x".repeat(1_025) } };
+  VOLUME_ATTACHMENT.rules.status({ metadata, spec, status }, { metadata, spec }, errors);
+  expect(errors.causes[0]?.message).toContain("1024 bytes");
 });

@@ -4,6 +4,10 @@ import type { JSONSchemaProps, ValidationRule } from "./json-schema-props.ts";
 import { structuralNode } from "./structural-node.ts";
 import { ValidationRules } from "./cel-validation-rules.ts";
 
+const PORTS: JSONSchemaProps = {
+  type: "array",
+  items: { type: "object", properties: { name: { type: "string" }, to: { type: "integer" } } },
+};
 const PROPERTIES: NonNullable<JSONSchemaProps["properties"]> = {
   min: { type: "integer" },
   max: { type: "integer" },
@@ -12,6 +16,8 @@ const PROPERTIES: NonNullable<JSONSchemaProps["properties"]> = {
   port: { "x-kubernetes-int-or-string": true },
   "class-name": { type: "string" },
   tags: { type: "array", "x-kubernetes-list-type": "set", items: { type: "string" } },
+  ports: { ...PORTS, "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"] },
+  others: PORTS,
   labels: { type: "object", additionalProperties: { type: "string" } },
 };
 
@@ -40,6 +46,12 @@ describe("ValidationRules", () => {
     ["type(self.port) == int ? self.port < 100 : self.port == 'http'", { port: "http" }],
     ["self.class__dash__name == 'a'", { "class-name": "a" }],
     ["self.tags == ['b', 'a'] && self.tags + ['a', 'c'] == ['a', 'b', 'c']", { tags: ["a", "b"] }],
+    ["size(self.tags + ['c', 'c']) == 3 && self.tags != ['a', 'a']", { tags: ["a", "b"] }],
+    ["self.tags + ['c'] + ['c', 'd'] == ['d', 'c', 'a']", { tags: ["a"] }],
+    [
+      "(self.ports + dyn(self.others)).map(one, one.to) == [3]",
+      { ports: [{ to: 1 }], others: [{ to: 2 }, { to: 3 }] },
+    ],
     ["self.labels.all(key, self.labels[key] != '')", { labels: { a: "b" } }],
     ["self.?name.orValue('none') == 'none'", {}],
   ])("%s is true for %j", (rule, spec) => {

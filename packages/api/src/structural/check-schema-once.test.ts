@@ -131,6 +131,23 @@ describe("checkCustomSchema()", () => {
     expect(errorsOf(spec).length === 0).toBe(isAccepted);
   });
 
+  it.each([
+    "!format.dns1123Label().validate(self.metadata.name).hasValue()",
+    "!format.dns1123LabelPrefix().validate(self.metadata.generateName).hasValue()",
+    ...["Scheme", "Host", "Hostname", "Port", "EscapedPath"].map(
+      (part) => `url(self.link).get${part}().matches('^[a-z]+$')`,
+    ),
+    "url(self.link).getQuery().all(key, key != '')",
+  ])("knows the maximum sizes in %s, as Kubernetes 1.37 does", (text) => {
+    const spec = {
+      type: "object",
+      "x-kubernetes-embedded-resource": true,
+      properties: { link: { type: "string", maxLength: 200 } },
+      "x-kubernetes-validations": [{ rule: text }],
+    };
+    expect(errorsOf(spec)).toEqual([]);
+  });
+
   it("a message expression may include numbers", () => {
     const rules = [{ rule: "self.a > 0", messageExpression: "'a is ' + string(self.a)" }];
     const spec = { type: "object", properties: { a: { type: "integer" } } };

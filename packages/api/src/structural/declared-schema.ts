@@ -17,6 +17,7 @@ import {
   structType,
   TIMESTAMP,
 } from "../cel/language/types.ts";
+import type { JSONSchemaProps } from "./json-schema-props.ts";
 import { hasDefault, type StructuralNode, structuralNode } from "./structural-node.ts";
 
 export interface DeclaredSchema extends Shape {
@@ -163,19 +164,25 @@ function declaredObject(node: StructuralNode, name: string): DeclaredSchema | un
 }
 
 const TEXT = structuralNode({ type: "string" });
-const META = structuralNode({
-  type: "object",
-  properties: { name: { type: "string" }, generateName: { type: "string" } },
-});
+const MAX_NAME_LENGTH = 253;
 
 /** Adds the fields that rules can use in every object, even if its schema does not have them. */
 function withMetadataFields(node: StructuralNode): StructuralNode {
   const known = node.properties.get("metadata")?.properties;
-  if (known?.has("name") && known.has("generateName")) return node;
+  const isDeclared = node.properties.has("apiVersion") && node.properties.has("kind");
+  if (isDeclared && known?.has("name") && known.has("generateName")) return node;
+  const capped = (field: string, most: number): JSONSchemaProps => {
+    const { props } = known?.get(field) ?? TEXT;
+    return { ...props, maxLength: Math.min(props.maxLength ?? most, most) };
+  };
+  const properties = {
+    name: capped("name", MAX_NAME_LENGTH),
+    generateName: capped("generateName", MAX_NAME_LENGTH - 1),
+  };
   const own = [
     ["apiVersion", TEXT],
     ["kind", TEXT],
-    ["metadata", META],
+    ["metadata", structuralNode({ type: "object", properties })],
   ] as const;
   return { ...node, properties: new Map([...node.properties, ...own]) };
 }

@@ -23,6 +23,7 @@ describe("a volume is refused", () => {
     ],
     [from("a", "../x"), `.configMap.items[0].path: Invalid value: "../x": must not contain '..'`],
     [from("a", "/x"), '.configMap.items[0].path: Invalid value: "/x": must be a relative path'],
+    [{ image: {} }, ".image.reference: Required value"],
     [{ secret: {} }, ".secret.secretName: Required value"],
     [{ hostPath: { path: "" } }, ".hostPath.path: Required value"],
     [

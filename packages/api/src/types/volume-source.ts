@@ -239,7 +239,10 @@ export const checkVolumeSource: Check<Volume> = checkExactlyOne<Volume>(
     ephemeral: checkFields<EphemeralVolumeSource>({
       volumeClaimTemplate: required(checkClaimTemplate),
     }),
-    image: checkFields<ImageVolumeSource>({ pullPolicy: oneOf("Always", "IfNotPresent", "Never") }),
+    image: checkFields<ImageVolumeSource>({
+      reference: required(),
+      pullPolicy: oneOf("Always", "IfNotPresent", "Never"),
+    }),
   },
   { none: "must specify a volume type", many: "may not specify more than 1 volume type" },
 );

@@ -19,9 +19,12 @@ export const VOLUME: TypeDefinition<Volume> = {
     if (isSourceless) return { ...volume, emptyDir: {} };
     const { image } = volume;
     if (!image || image.pullPolicy) return volume;
+    // Only the reference is copied: Sagong 0.3.0 stored this default under a wrong name.
+    const { reference } = image;
+    const pullPolicy = defaultPullPolicy(reference ?? "");
     return {
       ...volume,
-      image: { ...image, defaultPullPolicy: defaultPullPolicy(image.reference ?? "") },
+      image: reference === undefined ? { pullPolicy } : { reference, pullPolicy },
     };
   },
 };

@@ -198,7 +198,8 @@ export class ObjectEncoder {
   ): Iterable<Uint8Array> {
     const { media } = this.#options;
     const type = this.#tableType;
-    const options = this.#tableOptions(metadata);
+    const listed = (): readonly KubeObject[] => items.map((item) => this.#wrap(item).object);
+    const options = { ...this.#tableOptions(metadata), listed };
     const { rows: _rows, kind: _kind, apiVersion: _apiVersion, ...head } = tableOf([], options);
     const rowOfItem = (item: CachedObject | KubeObject): Uint8Array =>
       this.#encodeRow(this.#wrap(item), options);

@@ -5,13 +5,16 @@ import type { ApiCalls } from "./api-calls.ts";
 /** Events of an object, oldest first. */
 export async function objectEvents(
   { calls }: { readonly calls: Pick<ApiCalls, "list"> },
-  { metadata }: KubeObject,
+  { kind, metadata }: KubeObject,
 ): Promise<readonly Event[]> {
   const { name = "", namespace, uid } = metadata;
+  // A node's agent may give the node's name as the UID.
+  const isNamedByUid = uid !== undefined && kind !== "Node";
   const fields = [
     `involvedObject.name=${name}`,
     ...(namespace === undefined ? [] : [`involvedObject.namespace=${namespace}`]),
-    ...(uid === undefined ? [] : [`involvedObject.uid=${uid}`]),
+    ...(kind === "Node" ? ["involvedObject.kind=Node"] : []),
+    ...(isNamedByUid ? [`involvedObject.uid=${uid}`] : []),
   ];
   const { items } = await calls.list(EVENTS, { namespace, fieldSelector: fields.join(",") });
   const events = items as readonly Event[]; // The resource determines the type.

@@ -313,6 +313,23 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     await closed;
   });
 
+  it("accepts a header with thousands of values, as for a user with many groups", async () => {
+    const server = createServer({
+      transport,
+      services: [],
+      tls: SERVER_TLS,
+      http1: (request, response) => response.end(String(request.headersDistinct["group"]?.length)),
+      http: () => Promise.resolve(),
+      upgrades: true,
+    });
+    open.servers.push(server);
+    const { port } = await server.listen({ host: "127.0.0.1", port: 0 });
+    const headers = { group: Array.from({ length: 3_000 }, String) };
+    const request = httpsRequest({ host: "127.0.0.1", port, ca: OURS.cert, headers }).end();
+    const [response] = (await once(request, "response")) as [IncomingMessage]; // Node emits the event with this type.
+    expect((await response.toArray()).join("")).toBe("3000");
+  });
+
   it("close() still answers a client that sends requests back to back", async () => {
     const server = createServer({
       transport,

@@ -59,6 +59,8 @@ const OTHER_FILES = 150;
  * exec` contains the whole command, which may exceed Node's default of 16 KiB.
  */
 export const UPGRADE_HEAD_BYTES_MAX: number = 256 * 1024;
+/** As in kube-apiserver. Each group of an impersonated user is one value. */
+const HEADER_VALUES_MAX = 16_384;
 
 export interface Http2Socket {
   readonly socket: Socket;
@@ -147,6 +149,7 @@ export class ConnectionListener {
     // Node's types do not contain this option.
     Object.assign(this.#http, { httpAllowHalfOpen: true });
     if (options.upgrade) {
+      this.#http.maxHeadersCount = HEADER_VALUES_MAX;
       const { upgrade } = options;
       const begin = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
         if (socket.destroyed) return;

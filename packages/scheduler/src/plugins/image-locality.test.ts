@@ -40,6 +40,15 @@ describe("ImageLocality", () => {
     expect(scores(["registry:5000/web"], latest)).toEqual({ a: 100 });
   });
 
+  it("counts the image of a volume like that of a container", () => {
+    const containers = [containerOf(undefined, { image: "web:1" })];
+    const volumes = [{ name: "v", image: { reference: "db:1" } }];
+    const nodes = [node("a", { "db:1": 500 }), node("b", { "web:1": 500 })];
+    expect(scoresBy(imageLocality, podOf("p", { spec: { containers, volumes } }), nodes)).toEqual(
+      scores(["web:1", "db:1"], ...nodes),
+    );
+  });
+
   it("is skipped if no node has any of the images", () => {
     expect(scores(["web:1"], node("a", { "db:1": 500 }), node("b"))).toBeUndefined();
   });

@@ -4,7 +4,7 @@ import { MAX_SCORE, type ScorePlugin } from "../framework/plugin.ts";
 const MB = 1024 * 1024;
 /** Minimum size in bytes. Smaller images are downloaded quickly and do not count. */
 const LEAST = 23 * MB;
-/** Maximum size in bytes per container. */
+/** Maximum size in bytes per image. */
 const MOST = 1_000 * MB;
 
 /**
@@ -15,8 +15,11 @@ export const imageLocality: ScorePlugin = {
   name: "ImageLocality",
   weight: 1,
   score: ({ pod }, cluster) => {
-    const { containers = [], initContainers = [] } = pod.spec ?? {};
-    const names = [...initContainers, ...containers].map(({ image = "" }) => imageName(image));
+    const { containers = [], initContainers = [], volumes = [] } = pod.spec ?? {};
+    const names = [
+      ...[...initContainers, ...containers].map(({ image = "" }) => image),
+      ...volumes.flatMap(({ image }) => image?.reference ?? []),
+    ].map(imageName);
     const nodeCount = cluster.nodes().length;
     const shares = names.map((name) => cluster.images.nodesWith(name) / nodeCount);
     if (shares.every((share) => share === 0)) return undefined;

@@ -58,14 +58,15 @@ export function indexesOf(
   );
 }
 
-/** Concatenates two lists. In a list with keys, an item of `b` replaces the item of `a` with the same key. */
+/** Concatenates two lists. In a set or a list with keys, an item of `b` replaces an earlier one with its key. */
 export function union(a: readonly Value[], b: readonly Value[]): readonly Value[] {
   if (!(a instanceof UnorderedList)) return [...a, ...b];
   const { keyOf } = a;
-  const [keysA, keysB] = [a.map((item) => keyOf(item)), b.map((item) => keyOf(item))];
-  const [inA, inB] = [indexesOf(keysB, keysA), indexesOf(keysA, keysB)];
-  const kept = inB.map((at, i) => (at === -1 ? a[i] : b[at]) ?? null);
-  return UnorderedList.with([...kept, ...b.filter((_, i) => inA[i] === -1)], keyOf);
+  const keys = [...a, ...b].map((item) => keyOf(item));
+  const items = new Map(a.entries());
+  for (const [i, first] of indexesOf(keys.slice(a.length), keys).entries())
+    items.set(first === -1 ? a.length + i : first, b[i] ?? null); // NaN does not find itself.
+  return UnorderedList.with([...items.values()], keyOf);
 }
 
 function isEqualMap(a: MapValue, b: MapValue): boolean {

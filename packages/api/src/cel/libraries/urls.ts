@@ -10,6 +10,7 @@ import {
 import {
   declareFunction,
   declareMethod,
+  NO_EXTENT,
   ONE,
   type Overload,
   READS_FIRST,
@@ -47,17 +48,21 @@ export const URLS: readonly Overload[] = [
     ...READS_FIRST,
     estimate: ONE,
   }),
-  declareMethod("kubernetes.URL.getScheme(): string", ({ parts }: Url) => parts.scheme),
-  declareMethod("kubernetes.URL.getHost(): string", ({ parts }: Url) => parts.host),
-  declareMethod("kubernetes.URL.getHostname(): string", ({ parts }: Url) =>
-    parts.host.replace(PORT, "").replace(/^\[(.*)\]$/, "$1"),
+  declarePart("getScheme(): string", ({ scheme }) => scheme),
+  declarePart("getHost(): string", ({ host }) => host),
+  declarePart("getHostname(): string", ({ host }) =>
+    host.replace(PORT, "").replace(/^\[(.*)\]$/, "$1"),
   ),
-  declareMethod(
-    "kubernetes.URL.getPort(): string",
-    ({ parts }: Url) => PORT.exec(parts.host)?.[1] ?? "",
-  ),
-  declareMethod("kubernetes.URL.getEscapedPath(): string", ({ parts }: Url) => parts.path),
-  declareMethod("kubernetes.URL.getQuery(): map<string, list<string>>", ({ parts }: Url) =>
-    PlainMap.of(parseQuery(parts.query ?? "")),
+  declarePart("getPort(): string", ({ host }) => PORT.exec(host)?.[1] ?? ""),
+  declarePart("getEscapedPath(): string", ({ path }) => path),
+  declarePart("getQuery(): map<string, list<string>>", ({ query = "" }) =>
+    PlainMap.of(parseQuery(query)),
   ),
 ];
+
+/** A part is no larger than its URL. */
+function declarePart(signature: string, read: (parts: UrlParts) => Value): Overload {
+  return declareMethod(`kubernetes.URL.${signature}`, ({ parts }: Url) => read(parts), {
+    size: (url = NO_EXTENT) => url.size,
+  });
+}

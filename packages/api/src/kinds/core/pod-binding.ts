@@ -1,6 +1,7 @@
 /** pods/binding: assigns a pending pod to a node, once. Writes the node's name and the condition together. */
 import { badRequest, conflict } from "../../api-status.ts";
 import type { Binding, Pod } from "../../gen/core-v1.ts";
+import { dnsSubdomainErrors } from "../../meta/names.ts";
 import type { KubeObject } from "../../resource.ts";
 import type { Subresource } from "../kind-definition.ts";
 import { withCondition } from "./pod-condition.ts";
@@ -29,6 +30,8 @@ function validateBinding(given: KubeObject): void {
     );
   }
   if (!target?.name) throw badRequest("target.name: Required value");
+  const [why] = dnsSubdomainErrors(target.name);
+  if (why) throw badRequest(`target.name: Invalid value: ${JSON.stringify(target.name)}: ${why}`);
 }
 
 function bindPod(pod: Pod, given: KubeObject, { nowText }: { readonly nowText: string }): Pod {

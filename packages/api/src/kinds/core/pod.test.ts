@@ -4,6 +4,7 @@ import type { Deployment } from "../../gen/apps-v1.ts";
 import type { Pod } from "../../gen/core-v1.ts";
 import { loadSchema } from "../../load-schema.ts";
 import { DEPLOYMENT } from "../apps/deployment.ts";
+import { BINDING } from "./pod-binding.ts";
 import { POD } from "./pod.ts";
 
 const limits = { cpu: "100m", memory: "1Gi" };
@@ -26,6 +27,18 @@ describe("defaults", () => {
     });
   });
 
+  it.each([{}, { defaultPullPolicy: "Always" }])(
+    "set the pull policy of the image volume %j",
+    (old) => {
+      const volumes = [{ name: "v", image: { reference: "a", ...old } }];
+      const pod: Pod = applyDefaults(schema, POD, {
+        metadata: {},
+        spec: { ...spec, volumes },
+      } as Pod);
+      expect(pod.spec?.volumes?.[0]?.image).toEqual({ reference: "a", pullPolicy: "Always" });
+    },
+  );
+
   it.each([
     [-1, 1],
     [0, 0],
@@ -36,4 +49,12 @@ describe("defaults", () => {
       spec: { terminationGracePeriodSeconds: stored },
     });
   });
+});
+
+it("a binding is refused if its target cannot be the name of a node", () => {
+  const { access } = BINDING;
+  const binding = { metadata: {}, target: { name: "Not a node" } };
+  expect(() => access.type === "part" && access.check?.(binding)).toThrow(
+    'target.name: Invalid value: "Not a node": a lowercase RFC 1123 subdomain',
+  );
 });

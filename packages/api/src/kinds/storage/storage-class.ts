@@ -19,11 +19,15 @@ const DEFAULT_CLASS = [
   "storageclass.beta.kubernetes.io/is-default-class",
 ];
 
-/** The default class for claims without a class. If several are marked as default, the newest one wins. */
+/** The default class for claims without a class. If several are marked as default, the newest one wins, and then the first name. */
 export function defaultClassOf(classes: readonly StorageClass[]): string | undefined {
   const made = ({ metadata }: StorageClass): string => metadata.creationTimestamp ?? "";
-  const found = classes.filter(isDefaultClass).toSorted((a, b) => (made(a) < made(b) ? 1 : -1));
-  return found[0]?.metadata.name;
+  const marked = classes.filter(isDefaultClass);
+  const newest = marked.map(made).toSorted().at(-1);
+  const names = marked
+    .filter((one) => made(one) === newest)
+    .map(({ metadata }) => metadata.name ?? "");
+  return names.toSorted()[0];
 }
 
 function isDefaultClass({ metadata: { annotations = {} } }: StorageClass): boolean {
@@ -65,9 +69,10 @@ export const STORAGE_CLASS: KindDefinition<StorageClass> = {
       }),
     ),
   columns: [
-    column("Name", (storageClass) => {
+    column("Name", (storageClass, _nowMs, listed = () => [storageClass]) => {
       const { name = "" } = storageClass.metadata;
-      return isDefaultClass(storageClass) ? `${name} (default)` : name;
+      const isDefault = isDefaultClass(storageClass) && defaultClassOf(listed()) === name;
+      return isDefault ? `${name} (default)` : name;
     }),
     column("Provisioner", ({ provisioner }) => provisioner),
     column("ReclaimPolicy", ({ reclaimPolicy = "" }) => reclaimPolicy),

@@ -115,8 +115,7 @@ function validateError(
   errors: FieldErrors,
 ): void {
   const { message = "", errorCode = 0 } = error ?? {};
-  // Kubernetes limits messages to 1,024 bytes, but its error text quotes the metadata limit.
-  if (message.length > MAX_MESSAGE) errors.tooLong(`${at}.message`, MAX_METADATA_BYTES);
+  if (message.length > MAX_MESSAGE) errors.tooLong(`${at}.message`, MAX_MESSAGE);
   if (errorCode < 0)
     errors.invalid(`${at}.errorCode`, errorCode, "must be between 0 and 2147483647, inclusive");
 }

@@ -23,14 +23,11 @@ export const RESIZE_IN_PROGRESS = "PodResizeInProgress";
 const TRUE: Finding = { status: "True" };
 
 export function podConditions(observation: PodObservation, input: ConditionInput): PodCondition[] {
-  const { pod, sandbox } = observation;
+  const { pod } = observation;
   const isOver = input.phase === "Succeeded" || input.phase === "Failed";
   const containersReady = containersReadiness(observation, input);
   const own: (readonly [type: string, finding: Finding])[] = [
-    [
-      "PodReadyToStartContainers",
-      { status: sandbox && sandbox.isReady !== false && !isOver ? "True" : "False" },
-    ],
+    ["PodReadyToStartContainers", checkSandbox(observation, isOver)],
     ["Initialized", checkInitialized(observation, input)],
     ["Ready", checkReady(observation, containersReady)],
     ["ContainersReady", containersReady],
@@ -152,4 +149,10 @@ function checkReady({ pod, unready }: PodObservation, containersReady: Finding):
   });
   if (closed.length === 0) return TRUE;
   return { status: "False", reason: "ReadinessGatesNotReady", message: closed.join(", ") };
+}
+
+function checkSandbox({ sandbox }: PodObservation, isOver: boolean): Finding {
+  if (sandbox && sandbox.isReady !== false && !isOver) return TRUE;
+  const message = sandbox ? "pod sandbox is not ready" : "no pod sandbox exists";
+  return { status: "False", reason: "PodSandboxNotReady", message };
 }

@@ -173,6 +173,10 @@ describe("podStatus()", () => {
       { ...observe(pod, 10 * SECOND_MS, undefined), sandbox: undefined },
       CONTEXT,
     );
+    expect(before.conditions?.[0]).toMatchObject({
+      reason: "PodSandboxNotReady",
+      message: "no pod sandbox exists",
+    });
     const after = podStatus(observe(pod, 20 * SECOND_MS, before), CONTEXT);
     const timeOf = (status: PodStatus, wanted: string): string | undefined =>
       status.conditions?.find(({ type }) => type === wanted)?.lastTransitionTime;

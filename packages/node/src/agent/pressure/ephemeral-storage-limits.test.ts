@@ -49,6 +49,18 @@ describe("findExceededLimit()", () => {
     });
   });
 
+  it("reports a sidecar over its own limit, but no init container that has ended", () => {
+    const containers = [containerWithStorageLimit("main", "50Mi")];
+    const init = containerWithStorageLimit("a", "5Mi");
+    const limitOf = (one: object) =>
+      findExceededLimit(
+        podOf({ containers, initContainers: [{ ...init, ...one }] }),
+        disk({}, { a: 6 }),
+      )?.limit;
+    expect(limitOf({ restartPolicy: "Always" })).toBe("ephemeralcontainerfs.limit");
+    expect(limitOf({})).toBeUndefined();
+  });
+
   it("reports a container over its own limit", () => {
     const pod = podOf({
       containers: [containerWithStorageLimit("a", "5Mi"), containerWithStorageLimit("b", "50Mi")],

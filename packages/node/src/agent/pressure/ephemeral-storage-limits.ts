@@ -43,7 +43,8 @@ export function findExceededLimit(
     const message = `Pod ephemeral local storage usage exceeds the total limit of containers ${total}. `;
     return { limit: "ephemeralpodfs.limit", message };
   }
-  for (const { name, resources } of spec.containers) {
+  const sidecars = spec.initContainers?.filter((one) => one.restartPolicy === "Always") ?? [];
+  for (const { name, resources } of [...spec.containers, ...sidecars]) {
     const most = resources?.limits?.[STORAGE];
     const used = (roots.get(name)?.bytes ?? 0) + (logs.get(name)?.bytes ?? 0);
     if (!exceedsLimit(used, most)) continue;

@@ -55,6 +55,8 @@ interface TestPod {
   /** Images that the pod has used before. */
   readonly granted?: Set<string>;
   readonly isApiAway?: boolean;
+  /** Collects the events. The pod then also names a pull secret that does not exist. */
+  readonly events?: string[];
 }
 
 interface TestNode {
@@ -79,9 +81,12 @@ function startNode(verification?: ImageVerification, image = registry.image): Te
       const secret: Secret = { metadata, data: { ".dockerconfigjson": text } };
       const container = { name: "main", image, imagePullPolicy: policy };
       const imagePullSecrets = password === undefined ? [] : [{ name: "pull" }];
-      const events: string[] = [];
-      const findSecret = (): Promise<Secret> =>
-        pod.isApiAway ? Promise.reject(new Error("no API server")) : Promise.resolve(secret);
+      if (pod.events) imagePullSecrets.push({ name: "missing" });
+      const { events = [] } = pod;
+      const findSecret = (name: string): Promise<Secret | undefined> =>
+        pod.isApiAway
+          ? Promise.reject(new Error("no API server"))
+          : Promise.resolve(name === "pull" ? secret : undefined);
       const object = {
         metadata: { namespace, name: "pod" },
         spec: { containers: [container], imagePullSecrets },
@@ -215,4 +220,12 @@ describe("ensureImage() with an image that no pod has pulled", () => {
     const strict = startNode({ policy: "AlwaysVerify", allowlist: [] }, name);
     expect(await strict.start(pod)).toMatch(ABSENT);
   });
+});
+
+it("ensureImage() warns of a missing pull secret only if the pull fails", async () => {
+  const [node, events] = [startNode(), [] as string[]];
+  expect(await node.start({ ...ann, events })).toMatch(PULLED);
+  expect(events.join()).not.toContain("FailedToRetrieveImagePullSecret");
+  expect(await node.start({ namespace: "b", events })).toMatch(DENIED);
+  expect(events.join()).toContain("FailedToRetrieveImagePullSecret");
 });

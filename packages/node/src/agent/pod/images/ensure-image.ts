@@ -135,10 +135,6 @@ async function pull(
   const { image = "" } = container;
   event({ container, type: "Normal", reason: "Pulling", message: `Pulling image "${image}"` });
   const { credentials, missing } = await findCredentials();
-  if (missing.length > 0) {
-    const message = `Unable to retrieve some image pull secrets (${missing.join(", ")}); attempting to pull the image may not succeed.`;
-    event({ container, type: "Warning", reason: "FailedToRetrieveImagePullSecret", message });
-  }
   try {
     const pulled = await puller.pull(images, image, credentials);
     const seconds = `${(pulled.tookMs / 1000).toFixed(3)}s`;
@@ -146,6 +142,10 @@ async function pull(
     event({ container, type: "Normal", reason: "Pulled", message });
     return pulled.image;
   } catch (error) {
+    if (missing.length > 0) {
+      const message = `Unable to retrieve some image pull secrets (${missing.join(", ")}); attempting to pull the image may not succeed.`;
+      event({ container, type: "Warning", reason: "FailedToRetrieveImagePullSecret", message });
+    }
     throw reportImageError(container, "Failed", { error, event });
   }
 }
