@@ -2,7 +2,7 @@
  * Computes how much of a quota a pod uses. Its requests and limits count until it has ended.
  * Afterwards it counts only as a stored object (`count/pods`).
  */
-import type { Container, Pod, PodAffinityTerm } from "../gen/core-v1.ts";
+import type { ContainerStatus, Pod, PodAffinityTerm, PodSpec } from "../gen/core-v1.ts";
 import { findBy } from "../list-search.ts";
 import { qosClass } from "../pod-qos.ts";
 import { hasEnded } from "../pod-state.ts";
@@ -31,11 +31,11 @@ export const POD_COUNTER: QuotaCounter<Pod> = {
   usageOf: (pod, nowMs) => {
     if (!pod.spec || hasEnded(pod) || isDeletionOverdue(pod, nowMs)) return { "count/pods": "1" };
     const { overhead = {} } = pod.spec;
-    const limits = podTotals(pod.spec, "limits", containerUsageReader(pod, "limits"));
+    const limits = largestTotal(pod.spec, pod.status, "limits");
     const limitless = Object.keys(overhead).filter((name) => amountOf(limits[name]) === 0n);
     const ofLimits = Object.entries(overhead).filter(([name]) => !limitless.includes(name));
     const usage = usageOf(
-      sumOf([podTotals(pod.spec, "requests", containerUsageReader(pod, "requests")), overhead]),
+      sumOf([largestTotal(pod.spec, pod.status, "requests"), overhead]),
       sumOf([limits, Object.fromEntries(ofLimits)]),
     );
     return { "count/pods": "1", pods: "1", ...usage };
@@ -99,26 +99,27 @@ function usageOf(requests: ResourceList = {}, limits: ResourceList = {}): Resour
   return usage;
 }
 
-/**
- * The resources that a container uses. During a resize, the larger of the requested and the current
- * values (KEP-1287).
- */
-function containerUsageReader(
-  { status }: Pod,
+/** During a resize, the largest of the desired, the applied and the allocated total (KEP-1287). */
+function largestTotal(
+  spec: PodSpec,
+  status: Pod["status"],
   list: "limits" | "requests",
-): (container: Container) => ResourceList {
+): ResourceList {
   const { containerStatuses = [], initContainerStatuses = [], conditions = [] } = status ?? {};
   const isInfeasible = conditions.some(
     ({ type, reason }) => type === "PodResizePending" && reason === "Infeasible",
   );
-  return ({ name, resources }) => {
-    const asked = resources?.[list] ?? {};
-    const found =
-      findBy(containerStatuses, "name", name) ?? findBy(initContainerStatuses, "name", name);
-    if (!found?.resources) return asked;
-    const allocated = list === "requests" ? found.allocatedResources : undefined;
-    return largestOf([isInfeasible ? undefined : asked, found.resources[list], allocated]);
-  };
+  const totalOf = (read: (found: ContainerStatus) => ResourceList | undefined): ResourceList =>
+    podTotals(spec, list, ({ name, resources }) => {
+      const found =
+        findBy(containerStatuses, "name", name) ?? findBy(initContainerStatuses, "name", name);
+      return (found?.resources ? read(found) : resources?.[list]) ?? {};
+    });
+  return largestOf([
+    isInfeasible ? undefined : podTotals(spec, list),
+    totalOf((found) => found.resources?.[list]),
+    list === "requests" ? totalOf((found) => found.allocatedResources) : undefined,
+  ]);
 }
 
 /**

@@ -74,6 +74,7 @@ export {
   VOLUME_PROTECTION,
   waitsForConsumer,
 } from "./volume-binding.ts";
+export { VOLUME } from "./volume.ts";
 export { claimOwnerError, volumeClaimName, volumeClaimNames } from "./volume-claims.ts";
 export { withoutResizeStatus } from "./volume-expansion-status.ts";
 export {

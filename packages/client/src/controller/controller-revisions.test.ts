@@ -4,6 +4,7 @@ import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import {
+  equalTemplates,
   templatePatchOf,
   planRevision,
   revisionHash,
@@ -99,4 +100,12 @@ describe("revisionHash()", () => {
     });
     expect(revisionHash(data, collisions)).toBe(expected);
   });
+});
+
+it("a revision of Sagong 0.3.0 with an image volume still equals its template", () => {
+  const withImage = (image: object): PodTemplateSpec => ({
+    spec: { containers: [], volumes: [{ name: "v", image: { reference: "a", ...image } }] },
+  });
+  const stored = withImage({ defaultPullPolicy: "Always" });
+  expect(equalTemplates(stored, withImage({ pullPolicy: "Always" }))).toBe(true);
 });

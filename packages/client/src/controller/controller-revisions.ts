@@ -10,6 +10,7 @@ import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import type { LabelSelector, ObjectMeta } from "@sagong/api/gen/meta-v1";
 import { applyPodDefaults } from "@sagong/api/kinds";
 import { safeEncode } from "@sagong/api/meta";
+import { VOLUME } from "@sagong/api/types";
 import { compareText, encodeUtf8, isRecord } from "@sagong/base";
 
 /** Common fields of daemon sets and stateful sets. */
@@ -98,7 +99,8 @@ export function equalTemplates(
 /** The template with all pod defaults, and without empty metadata. */
 function normalizeTemplate(template: PodTemplateSpec = {}): unknown {
   const { metadata, spec } = applyPodDefaults(template);
-  const volumes = spec?.volumes?.map((volume) => {
+  const volumes = spec?.volumes?.map((stored) => {
+    const volume = VOLUME.complete?.(stored) ?? stored;
     const claim = volume.ephemeral?.volumeClaimTemplate;
     if (!claim) return volume;
     const volumeClaimTemplate = { ...claim, metadata: withoutTimestamp(claim.metadata) };

@@ -59,7 +59,7 @@ const OTHER_FILES = 150;
  * exec` contains the whole command, which may exceed Node's default of 16 KiB.
  */
 export const UPGRADE_HEAD_BYTES_MAX: number = 256 * 1024;
-/** As in kube-apiserver. Each group of an impersonated user is one value. */
+/** The limit of kube-apiserver. Each group of an impersonated user is one value. */
 const HEADER_VALUES_MAX = 16_384;
 
 export interface Http2Socket {

@@ -29,6 +29,20 @@ describe("podRequests()", () => {
     expect(requests("9", "1", "Infeasible")).toBe(1_000);
   });
 
+  it("counts no more for a resize that moves resources between containers", () => {
+    const containers = ["1", "3"].map((cpu, i) => containerOf({ cpu }, { name: `c${i}` }));
+    const containerStatuses = ["3", "1"].map((cpu, i) => ({
+      name: `c${i}`,
+      ready: true,
+      restartCount: 0,
+      image: "",
+      imageID: "",
+      allocatedResources: { cpu },
+    }));
+    const pod = { ...podOf("pod", { spec: { containers } }), status: { containerStatuses } };
+    expect(podRequests(pod)["cpu"]).toBe(4_000);
+  });
+
   it("counts the larger of desired and allocated pod-level resources", () => {
     const requests = (wished: string, given: string, reason?: string) => {
       const resources = { requests: { cpu: wished } };

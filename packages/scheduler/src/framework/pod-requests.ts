@@ -4,7 +4,7 @@
  * its current resources counts. Pure.
  */
 import { equalTrees } from "@sagong/api/codec";
-import type { Container, Pod, PodSpec } from "@sagong/api/gen/core-v1";
+import type { Container, ContainerStatus, Pod, PodSpec } from "@sagong/api/gen/core-v1";
 import type { ResourceList } from "@sagong/api/types";
 import { type Amounts, amountsOf, maxAmounts, addAmounts } from "./amounts.ts";
 
@@ -22,7 +22,7 @@ const NON_ZERO: Amounts = { cpu: 100, memory: 200 * 1024 * 1024 };
  */
 export function podRequests({ spec, status }: Pod): Amounts {
   const requests = {
-    ...aggregateRequests(spec, containerRequestsGetter(status)),
+    ...largestTotal(spec, status, (amounts) => amounts),
     ...podLevelRequests(spec, status),
   };
   return addAmounts(requests, amountsOf(spec?.overhead));
@@ -33,9 +33,8 @@ export function podRequests({ spec, status }: Pod): Amounts {
  * request count with a small default, unless they explicitly request 0.
  */
 export function podNonZeroRequests({ spec, status }: Pod): Amounts {
-  const of = containerRequestsGetter(status);
   const requests = {
-    ...aggregateRequests(spec, (container) => ({ ...NON_ZERO, ...of(container) })),
+    ...largestTotal(spec, status, (amounts) => ({ ...NON_ZERO, ...amounts })),
     ...podLevelRequests(spec, status),
   };
   const { cpu = 0, memory = 0 } = addAmounts(requests, amountsOf(spec?.overhead));
@@ -61,24 +60,29 @@ export function isBeingResized({ spec, status }: Pod): boolean {
 }
 
 /**
- * Returns a function that computes a container's requests. If a resize is infeasible, the desired
- * resources do not count.
+ * The largest of the desired, the allocated and the applied total. If a resize is infeasible, the
+ * desired total does not count.
  */
-function containerRequestsGetter(status: Pod["status"]): (container: Container) => Amounts {
+function largestTotal(
+  spec: PodSpec | undefined,
+  status: Pod["status"],
+  complete: (amounts: Amounts) => Amounts,
+): Amounts {
   const statuses = [
     ...(status?.containerStatuses ?? []),
     ...(status?.initContainerStatuses ?? []),
   ].filter(({ allocatedResources }) => allocatedResources !== undefined);
-  if (statuses.length === 0) return requestsOf;
-  return (container) => {
-    const found = statuses.find(({ name }) => name === container.name);
-    if (!found) return requestsOf(container);
-    const given = maxAmounts(
-      amountsOf(found.allocatedResources),
-      amountsOf(found.resources?.requests),
-    );
-    return isInfeasible(status) ? given : maxAmounts(requestsOf(container), given);
-  };
+  const totalOf = (read?: (found: ContainerStatus) => ResourceList | undefined): Amounts =>
+    aggregateRequests(spec, (container) => {
+      const found = read && statuses.find(({ name }) => name === container.name);
+      return complete(found ? amountsOf(read(found)) : requestsOf(container));
+    });
+  if (statuses.length === 0) return totalOf();
+  const given = maxAmounts(
+    totalOf((found) => found.allocatedResources),
+    totalOf((found) => found.resources?.requests ?? found.allocatedResources),
+  );
+  return isInfeasible(status) ? given : maxAmounts(totalOf(), given);
 }
 
 /** Whether the node can never fulfil the requested resize. */
