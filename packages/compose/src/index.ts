@@ -17,6 +17,5 @@ export { parseSourceDocuments } from "./parse-source-documents.ts";
 export { ImportError } from "./source/import-error.ts";
 export { dnsLabel } from "./source/object-names.ts";
 export { type Remark, Remarks } from "./source/remarks.ts";
-export { isSecretValue } from "./source/secret-values.ts";
 export type { SourceFiles } from "./source/source-files.ts";
 export type { WatchRule, Workload } from "./workload.ts";

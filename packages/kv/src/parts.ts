@@ -35,10 +35,8 @@ export { findExistingCluster } from "./cluster/find-existing-cluster.ts";
 export { type ClusterIdentity, deriveIdentity, type MemberIdentity } from "./cluster/identity.ts";
 // The member around its state
 export { MemberRemovedError } from "./cluster/membership-follower.ts";
-export type { MemberDependencies } from "./member/surroundings.ts";
 export { type RunningMember, startMember } from "./member/member.ts";
 // Metrics
-export { MetricsRegistry } from "@sagong/base";
 // Entries of the log
 export { lastEntryWithData } from "./consensus/startup-gate.ts";
 export { RequestBatch } from "./gen/store.ts";

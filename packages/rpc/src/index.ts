@@ -7,7 +7,6 @@ export { type Metadata, NO_CONNECTION, RpcError, StatusCode } from "./status.ts"
 export { toRpcError } from "./to-rpc-error.ts";
 // For implementations of services
 export {
-  type Handlers,
   implement,
   type PeerIdentity,
   type ServerCall,

@@ -1,7 +1,6 @@
 /** Releases a project on servers. */
 export {
   type AppState,
-  type AppVolume,
   chooseClaims,
   chooseVolumes,
   type ClaimPlace,

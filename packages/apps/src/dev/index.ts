@@ -1,5 +1,4 @@
 /** Runs a project on this machine. */
-export { AppLog } from "./app-log.ts";
 export type { PortsAnswer, PortsRequest, UpRequest } from "./project-host.ts";
 export { findProjectProcess, requestFromProjectProcess } from "./projects/project-process.ts";
 export { withProjectSession, writeProjectKubeconfig } from "./projects/project-session.ts";

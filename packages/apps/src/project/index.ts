@@ -12,14 +12,7 @@ export { defaultDataDir, hasApp } from "./find-app.ts";
 export { findApplyErrors } from "./find-refusals.ts";
 export { loadProject, type ProjectSelection } from "./load-project.ts";
 export { manifestText, prepareForReapply } from "./manifest-text.ts";
-export {
-  type App,
-  isRunning,
-  listApps,
-  ONE_OFF_LABEL,
-  SERVICE,
-  TIMEOUT_MS,
-} from "./project-apps.ts";
+export { type App, TIMEOUT_MS } from "./project-apps.ts";
 export { getOrCreateProject, projectFile, readProject, writeProject } from "./project-records.ts";
 export { remarkLine } from "./remark-line.ts";
 export { type SchedulerFlags, withSchedulerSettings } from "./scheduler-settings.ts";

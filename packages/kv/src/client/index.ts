@@ -20,7 +20,7 @@ export { leave, Queue, setValue, type JoinResult } from "./queue.ts";
 // Messages of the client
 export { Permission, PermissionType } from "../gen/auth.ts";
 export { FollowService, type FollowStatus } from "../gen/follow.ts";
-export { type Inspection, MonitorService } from "../gen/monitor.ts";
+export { MonitorService } from "../gen/monitor.ts";
 export { Event, EventType, KeyValue } from "../gen/kv.ts";
 export {
   AlarmAction,
@@ -29,7 +29,6 @@ export {
   AlarmType,
   AuthEnableRequest,
   AuthRoleGetResponse,
-  AuthRoleGrantPermissionRequest,
   AuthRoleListResponse,
   AuthService,
   AuthStatusResponse,
@@ -59,7 +58,6 @@ export {
   type Member,
   MemberAddRequest,
   MemberAddResponse,
-  MemberListRequest,
   MemberListResponse,
   MemberUpdateRequest,
   MoveLeaderRequest,

@@ -15,7 +15,6 @@ import { MAINTENANCE, type MaintenanceConfig } from "./flags/maintenance.ts";
 import { MEMBER, type MemberConfig } from "./flags/member.ts";
 import { SECURITY, type SecurityConfig } from "./flags/security.ts";
 
-export type { InitialMember } from "./flags/clustering.ts";
 export type { TlsFiles, TlsSide } from "./flags/tls-files.ts";
 export { STORE_DEFAULTS } from "./store-defaults.ts";
 

@@ -1,3 +1,3 @@
 /** Test suites for interfaces with more than one implementation. They need vitest. */
-export { type BackendFixture, backendSuite } from "./backend-suite.ts";
-export { type DatabasesFixture, databasesSuite } from "./databases-suite.ts";
+export { backendSuite } from "./backend-suite.ts";
+export { databasesSuite } from "./databases-suite.ts";

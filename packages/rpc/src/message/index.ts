@@ -3,7 +3,7 @@ export { MessageDecodeError } from "./decode-error.ts";
 export { EncodedMessage, encodeMessage } from "./encoded-message.ts";
 export { messageType } from "./define-message.ts";
 export type { MessageType } from "./message-type.ts";
-export type { AnyMethod, MethodDescriptor, MethodKind, ServiceDescriptor } from "./method.ts";
+export type { MethodDescriptor } from "./method.ts";
 // For generated code, and for codecs that are driven by a table
 export { tableMessage } from "./table-message.ts";
 export { Reader } from "./reader.ts";

@@ -1,6 +1,5 @@
 /** The parsers that `npm run fuzz` tests, with their writers. */
 export { ClientConnection } from "../http2/connection/client-connection.ts";
-export type { ClientEvent, ServerEvent } from "../http2/connection/connection-event.ts";
 export { FieldBlockAssembler } from "../http2/connection/field-block.ts";
 export { DEFAULT_LIMITS } from "../http2/connection/limits.ts";
 export { ServerConnection } from "../http2/connection/server-connection.ts";

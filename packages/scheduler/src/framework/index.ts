@@ -1,5 +1,5 @@
 /** The cache of the cluster, and the plugin interface. Pure. */
-export { addAmounts, type Amounts, amountsOf } from "./amounts.ts";
+export { type Amounts, amountsOf } from "./amounts.ts";
 export { ClusterCache } from "./cluster-cache.ts";
 export type { ClusterView, DeviceView, StorageView } from "./cluster-view.ts";
 export { portsConflict } from "./host-ports.ts";
