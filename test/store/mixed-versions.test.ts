@@ -1,18 +1,24 @@
 /**
  * A released version and this one in one cluster, while clients write: members are replaced
- * by the new version one after the other, and then by the old one again.
+ * by the new version one after the other, and then by the old one again. Each member leads when it
+ * is stopped, so that the leadership passes between the versions in both directions.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { createEtcdClient, type EtcdClient, MonitorService } from "@sagong/kv/client";
+import {
+  createEtcdClient,
+  type EtcdClient,
+  MaintenanceService,
+  MonitorService,
+} from "@sagong/kv/client";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { storeCluster, type StoreProcess } from "../support/store-process.ts";
 import { findRelease, LAST_RELEASE } from "../support/tools.ts";
 import { retryUntil } from "../support/until.ts";
-import { WriteLoad } from "./support/write-load.ts";
+import { WriteLoad, type WriteResults } from "./support/write-load.ts";
 
 const LIMIT_MS = 100_000;
 const TEST_MS = 600_000;
@@ -20,6 +26,8 @@ const TEST_MS = 600_000;
 const COMPARES = { "corrupt-check-time": "1s", "feature-gates": "InitialCorruptCheck=true" };
 /** An unplanned election may fail a write. A pause of a busy machine must not start one. */
 const PATIENT = { "election-timeout": 5_000 };
+/** Enough writers at each member that some write while the leadership is handed over. */
+const WRITERS = 12;
 
 describe("a store with members of this version and of the last release", () => {
   const release = findRelease(LAST_RELEASE) ?? "";
@@ -40,16 +48,22 @@ describe("a store with members of this version and of the last release", () => {
       await Promise.all(members.map((member) => member.start()));
       for (const member of members) await waitUntilHealthy(member);
 
-      const load = new WriteLoad(members.map(({ endpoint }) => endpoint));
-      onTestFinished(async () => void (await load.stop()));
+      const endpoints = members.map(({ endpoint }) => endpoint);
+      const results: WriteResults[] = [];
       let output = "";
       for (const programs of [current, members.map(() => release)]) {
         for (const [i, member] of members.entries()) {
+          // A client stays at the member to which it has moved, so each step has new clients.
+          const prefix = `w/${results.length}/`;
+          const load = new WriteLoad(endpoints, { writersPerClient: WRITERS, prefix });
+          onTestFinished(async () => void (await load.stop()));
+          await makeLeader(member, members);
           await member.end("SIGTERM");
           output += member.output;
           member.program = programs[i] ?? "";
           await member.start();
           await waitUntilHealthy(member);
+          results.push(await load.stop());
           if (programs !== current) continue;
           // The report goes through the log, also to members that do not know it.
           const client = createEtcdClient(
@@ -60,7 +74,9 @@ describe("a store with members of this version and of the last release", () => {
           await client.call(MonitorService.methods.reportBackup, { revision: 1 });
         }
       }
-      const { acknowledged, failures, longestGapMs } = await load.stop();
+      const acknowledged = results.flatMap((one) => one.acknowledged);
+      const failures = results.flatMap((one) => one.failures);
+      const longestGapMs = Math.max(...results.map((one) => one.longestGapMs));
       const figures = `${acknowledged.length} writes acknowledged, ${failures.length} failed`;
       console.log(`${figures}, ${Math.round(longestGapMs)} ms at most without one`);
       expect(failures, `Errors:\n${[...new Set(failures)].join("\n")}`).toEqual([]);
@@ -71,6 +87,17 @@ describe("a store with members of this version and of the last release", () => {
     TEST_MS,
   );
 });
+
+async function makeLeader(member: StoreProcess, members: readonly StoreProcess[]): Promise<void> {
+  const clients = members.map(({ endpoint }) => clientOf(endpoint));
+  const states = await Promise.all(clients.map((client) => client.status()));
+  const at = states.findIndex(({ header, leader }) => header?.memberId === leader);
+  const targetId = states[members.indexOf(member)]?.header?.memberId ?? 0n;
+  expect(
+    await clients[at]?.call(MaintenanceService.methods.moveLeader, { targetId }),
+  ).toBeDefined();
+  await Promise.all(clients.map((client) => client.close()));
+}
 
 /**
  * Resolves when the member answers a linearizable read, which is what `etcdctl endpoint health`

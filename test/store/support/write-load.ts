@@ -24,7 +24,7 @@ export interface WriteResults {
   readonly longestGapMs: number;
 }
 
-/** Each client writes its own keys `w/CLIENT/NUMBER`, one after the other. */
+/** Each writer writes its own keys `PREFIX/WRITER/NUMBER`, one after the other. */
 export class WriteLoad {
   readonly #clients: readonly EtcdClient[];
   readonly #runs: Promise<readonly void[]>;
@@ -33,7 +33,7 @@ export class WriteLoad {
   #longestGapMs = 0;
   #isStopped = false;
 
-  constructor(endpoints: readonly string[]) {
+  constructor(endpoints: readonly string[], { writersPerClient = 1, prefix = "w/" } = {}) {
     const urls = endpoints.map((endpoint) => `http://${endpoint}`);
     this.#clients = urls.map((url) =>
       createEtcdClient(
@@ -41,7 +41,11 @@ export class WriteLoad {
         { clock: realClock() },
       ),
     );
-    this.#runs = Promise.all(this.#clients.map((client, i) => this.#write(client, `w/${i}/`)));
+    const writers = Array.from({ length: writersPerClient }, () => this.#clients).flat();
+    // With equal pauses, all writers would fall into one batch, and be idle at the same time.
+    this.#runs = Promise.all(
+      writers.map((client, i) => this.#write(client, `${prefix}${i}/`, PAUSE_MS + i)),
+    );
   }
 
   /**
@@ -68,7 +72,7 @@ export class WriteLoad {
     };
   }
 
-  async #write(client: EtcdClient, prefix: string): Promise<void> {
+  async #write(client: EtcdClient, prefix: string, pauseMs: number): Promise<void> {
     let sinceMs = performance.now();
     for (let i = 0; !this.#isStopped; i++) {
       const key = `${prefix}${i}`;
@@ -83,7 +87,7 @@ export class WriteLoad {
         if (!(error instanceof RpcError)) throw error;
         this.#failures.push(error.message);
       }
-      await delay(PAUSE_MS);
+      await delay(pauseMs);
     }
   }
 }

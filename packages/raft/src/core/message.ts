@@ -111,6 +111,8 @@ export interface Propose extends Envelope {
   readonly data: readonly Uint8Array[];
   /** Set if the follower asks for an announcement. */
   readonly token?: number | undefined;
+  /** Set if the owner does not repeat lost proposals, so that they may enter a later term. */
+  readonly isUnbound?: true | undefined;
 }
 
 /** Follower to leader: confirm a read index for the request `context` (thesis §6.4). */

@@ -183,7 +183,7 @@ export class Raft {
   }
 
   /** Appends one entry per item of `data`; a follower sends them to its leader. */
-  propose(data: readonly Uint8Array[]): void {
+  propose(data: readonly Uint8Array[], isUnbound?: true): void {
     const refusal = this.refusalOf(totalByteLength(data));
     if (refusal !== undefined) throw toRefusalError(refusal);
     if (this.role === "leader") {
@@ -191,7 +191,7 @@ export class Raft {
     } else if (this.#proposalTarget !== undefined) {
       const { id: from, term, earlyCommits } = this;
       const token = earlyCommits.isWanted ? earlyCommits.token : undefined;
-      this.send({ kind: "propose", from, to: this.#proposalTarget, term, data, token });
+      this.send({ kind: "propose", from, to: this.#proposalTarget, term, data, token, isUnbound });
     }
   }
 

@@ -92,8 +92,8 @@ export class RawNode {
   }
 
   /** Proposes entries. Throws `ProposalRefusedError`. */
-  propose(data: readonly Uint8Array[]): void {
-    this.raft.propose(data);
+  propose(data: readonly Uint8Array[], isUnbound?: true): void {
+    this.raft.propose(data, isUnbound);
   }
 
   /**

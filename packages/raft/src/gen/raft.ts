@@ -289,6 +289,7 @@ export interface PeerMessage {
   readonly stalled: boolean;
   readonly token: number;
   readonly announced: number;
+  readonly bound: boolean;
 }
 
 function createPeerMessage(fields: Partial<PeerMessage> = {}): PeerMessage {
@@ -312,6 +313,7 @@ function createPeerMessage(fields: Partial<PeerMessage> = {}): PeerMessage {
     stalled: fields.stalled ?? false,
     token: fields.token ?? 0,
     announced: fields.announced ?? 0,
+    bound: fields.bound ?? false,
   };
 }
 
@@ -335,6 +337,7 @@ function writePeerMessage(message: PeerMessage, writer: Writer): void {
   if (message.stalled) { writer.uint32(136); writer.bool(message.stalled); }
   if (message.token !== 0) { writer.uint32(144); writer.uint64(message.token); }
   if (message.announced !== 0) { writer.uint32(152); writer.uint64(message.announced); }
+  if (message.bound) { writer.uint32(160); writer.bool(message.bound); }
 }
 
 function readPeerMessage(reader: Reader, end: number): PeerMessage {
@@ -357,6 +360,7 @@ function readPeerMessage(reader: Reader, end: number): PeerMessage {
   let stalled_: boolean = false;
   let token_: number = 0;
   let announced_: number = 0;
+  let bound_: boolean = false;
   while (reader.position < end) {
     const tag = reader.tag();
     switch (tag) {
@@ -379,10 +383,11 @@ function readPeerMessage(reader: Reader, end: number): PeerMessage {
       case 136: stalled_ = reader.bool(); break;
       case 144: token_ = reader.uint64(); break;
       case 152: announced_ = reader.uint64(); break;
+      case 160: bound_ = reader.bool(); break;
       default: reader.skip(tag);
     }
   }
-  return { kind: kind_, from: from_, to: to_, term: term_, index: index_, logTerm: logTerm_, commit: commit_, entries: entries_, rejected: rejected_, hintIndex: hintIndex_, hintTerm: hintTerm_, context: context_, transfer: transfer_, data: data_, idle: idle_, resigns: resigns_, stalled: stalled_, token: token_, announced: announced_ };
+  return { kind: kind_, from: from_, to: to_, term: term_, index: index_, logTerm: logTerm_, commit: commit_, entries: entries_, rejected: rejected_, hintIndex: hintIndex_, hintTerm: hintTerm_, context: context_, transfer: transfer_, data: data_, idle: idle_, resigns: resigns_, stalled: stalled_, token: token_, announced: announced_, bound: bound_ };
 }
 
 export const PeerMessage: MessageType<PeerMessage> = messageType("sagong.raft.PeerMessage", {

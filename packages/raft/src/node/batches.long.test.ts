@@ -44,6 +44,7 @@ class FakeStateMachine implements StateMachine {
 class FakeTransport implements Transport {
   readonly sent: Message[] = [];
   receiver: TransportReceiver | undefined;
+  bindsProposals: (peer: NodeId) => boolean = () => true;
 
   start(receiver: TransportReceiver): void {
     this.receiver = receiver;
@@ -230,15 +231,33 @@ describe("a follower", () => {
     const { node, peers, receive } = await start([1n, 2n, 3n]);
     receive(heartbeat);
     await vi.waitFor(() => expect(node.status().leaderId).toBe(2n));
-    node.propose(bytes("own"));
+    expect(node.propose(bytes("own"))).toBe(1);
     receive({ ...heartbeat, from: 3n, term: 2 });
     receive(forwardedProposal("late"));
     await vi.waitFor(() => expect(node.status().leaderId).toBe(3n));
-    // These peers do not declare that they bind proposals to terms.
-    expect(node.propose(bytes("next"))).toBeUndefined();
+    expect(node.propose(bytes("next"))).toBe(2);
     const proposed = (): Message[] => peers.sent.filter(({ kind }) => kind === "propose");
     await vi.waitFor(() => expect(proposed()).toHaveLength(1));
     expect(proposed()).toEqual([{ ...forwardedProposal("next"), from: 1n, to: 3n, term: 2 }]);
+    await node.close();
+  });
+
+  it("passes on the proposals that nobody would repeat: from and for version 0.3.0", async () => {
+    const { node, peers, receive } = await start([1n, 2n, 3n]);
+    peers.bindsProposals = (peer) => peer !== 2n;
+    receive(heartbeat);
+    await vi.waitFor(() => expect(node.status().leaderId).toBe(2n));
+    expect(node.propose(bytes("own"))).toBeUndefined();
+    receive({ ...heartbeat, from: 3n, term: 2 });
+    receive({ ...forwardedProposal("late"), isUnbound: true } as Message);
+    node.propose(bytes("next"));
+    const proposed = (): Message[] => peers.sent.filter(({ kind }) => kind === "propose");
+    await vi.waitFor(() => expect(proposed()).toHaveLength(2));
+    const envelope = { from: 1n, to: 3n, term: 2 };
+    expect(proposed()).toEqual([
+      { ...forwardedProposal("own", "late"), ...envelope, isUnbound: true },
+      { ...forwardedProposal("next"), ...envelope },
+    ]);
     await node.close();
   });
 

@@ -191,14 +191,15 @@ class Node implements RaftNode, MemberHost {
     if (leader === undefined) {
       throw new ProposalRefusedError("no-leader", "there is no leader to propose to");
     }
-    if (leader !== this.options.nodeId && !this.dependencies.transport.isReachable(leader)) {
+    const { transport } = this.dependencies;
+    if (leader !== this.options.nodeId && !transport.isReachable(leader)) {
       throw new ProposalRefusedError("no-leader", "the leader cannot be reached");
     }
     this.#proposals.enterTerm(term);
-    this.#proposals.add(data);
+    const isBound = leader === this.options.nodeId || transport.bindsProposals?.(leader);
+    this.#proposals.add(data, !isBound);
     this.#wakeSoon();
-    const { transport } = this.dependencies;
-    return leader === this.options.nodeId || transport.bindsProposals?.(leader) ? term : undefined;
+    return isBound ? term : undefined;
   }
 
   proposeChange(change: MemberChange, context: Uint8Array): void {
@@ -392,14 +393,16 @@ class Node implements RaftNode, MemberHost {
     const refusal = raft.refusalOf(bytes);
     if (refusal === "no-leader") return this.#proposals.onNoLeader();
     this.#proposals.onLeader();
-    // The successor of a removed leader has a later term. It gets an empty message, and campaigns.
-    if (raft.leader === undefined) this.#proposals.clear();
+    // The successor of a removed leader has a later term. It gets a message, and campaigns.
+    if (raft.leader === undefined) this.#proposals.dropBound();
     if (refusal !== undefined) return;
     const { earlyCommitWrites = EARLY_COMMIT_WRITES } = this.options;
     raft.earlyCommits.isWanted =
       raft.leader !== undefined &&
       this.#roundTripMs(raft.leader) > earlyCommitWrites * this.#lastWriteMs;
-    this.raw.propose(this.#proposals.take());
+    const { data, isUnbound } = this.#proposals.take();
+    this.raw.propose(data, isUnbound);
+    if (this.#proposals.bytes > 0) this.wake();
   }
 
   #roundTripMs(peer: NodeId): number {
@@ -446,15 +449,16 @@ class Node implements RaftNode, MemberHost {
   }
 
   /**
-   * Queues forwarded proposals if this member leads the term in which they were sent. Otherwise
-   * they are dropped, and their owner proposes them again. The core sees the message without the proposals.
+   * Queues forwarded proposals. Bound ones are dropped unless this member leads the term in which
+   * they were sent, and their owner proposes them again. The core sees the message without its data.
    */
   #queueForwarded(message: Propose): void {
     const { role, term } = this.raw.raft;
     this.#notices.onForwarded();
     this.raw.raft.onForwarded(message);
     this.#proposals.enterTerm(term);
-    if (role === "leader" && message.term === term) this.#proposals.addForwarded(message);
+    const isInTerm = role === "leader" && message.term === term;
+    if (isInTerm || message.isUnbound) this.#proposals.addForwarded(message);
     const isLeading = role === "leader" && message.term <= term;
     if (!isLeading) this.raw.step({ ...message, data: [] });
   }

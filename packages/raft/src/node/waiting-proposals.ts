@@ -1,7 +1,9 @@
 /**
  * Queues proposals that wait for the disk, a leader or followers. Holds both this member's own
  * proposals and forwarded ones. The queue's size is limited. Without a leader, the proposals are
- * dropped after a while. They never outlast their term, so that their owner can learn their fate.
+ * dropped after a while. Bound proposals never outlast their term, so that their owner can learn
+ * their fate and repeat them. Nobody repeats a proposal from or for a member of version 0.3.0. Such
+ * a proposal is unbound, and waits for the next leader.
  */
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { ProposalRefusedError } from "../core/errors.ts";
@@ -23,7 +25,8 @@ export interface WaitingProposalsDependencies {
 
 export class WaitingProposals {
   readonly #dependencies: WaitingProposalsDependencies;
-  readonly #queue = new ProposalQueue();
+  readonly #bound = new ProposalQueue();
+  readonly #unbound = new ProposalQueue();
   #term = 0;
   /** Set while proposals wait because there is no leader. */
   #leaderlessSinceMs: number | undefined;
@@ -33,30 +36,30 @@ export class WaitingProposals {
   }
 
   get bytes(): number {
-    return this.#queue.bytes;
+    return this.#bound.bytes + this.#unbound.bytes;
   }
 
-  /** Drops the proposals of earlier terms. */
+  /** Drops the bound proposals of earlier terms. */
   enterTerm(term: number): void {
     if (term === this.#term) return;
     this.#term = term;
-    this.onLeader();
-    this.clear();
+    this.dropBound();
+    if (this.bytes === 0) this.onLeader();
   }
 
   /** Throws `ProposalRefusedError` if too many bytes are waiting. */
-  add(data: Uint8Array): void {
+  add(data: Uint8Array, isUnbound = false): void {
     if (this.bytes + data.length > WAITING_BYTES_MAX) {
       throw new ProposalRefusedError(
         "too-much-uncommitted",
         "too many bytes of proposals are waiting",
       );
     }
-    this.#queue.add(data);
+    (isUnbound ? this.#unbound : this.#bound).add(data);
   }
 
   /** Adds forwarded proposals to the next batch, together with this member's own. */
-  addForwarded({ from, data }: Propose): void {
+  addForwarded({ from, data, isUnbound }: Propose): void {
     const { logger } = this.#dependencies;
     for (const batch of data) {
       // Dropping the batch is safe, because the proposer waits with a timeout.
@@ -65,7 +68,7 @@ export class WaitingProposals {
         continue;
       }
       try {
-        this.#queue.addBatch(batch);
+        (isUnbound ? this.#unbound : this.#bound).addBatch(batch);
       } catch (error) {
         if (!(error instanceof RangeError)) throw error;
         // If such data reached the log, it would stop every member.
@@ -77,9 +80,10 @@ export class WaitingProposals {
     }
   }
 
-  /** Removes and returns all batches. */
-  take(): Uint8Array[] {
-    return this.#queue.take();
+  /** Removes and returns the unbound batches or, if there are none, the bound ones. */
+  take(): Pick<Propose, "data" | "isUnbound"> {
+    if (this.#unbound.bytes === 0) return { data: this.#bound.take() };
+    return { data: this.#unbound.take(), isUnbound: true };
   }
 
   /** Called in each pass without a leader. Drops the proposals after `LEADERLESS_MS`. */
@@ -96,7 +100,12 @@ export class WaitingProposals {
     this.#leaderlessSinceMs = undefined;
   }
 
+  dropBound(): void {
+    this.#bound.clear();
+  }
+
   clear(): void {
-    this.#queue.clear();
+    this.#bound.clear();
+    this.#unbound.clear();
   }
 }

@@ -35,6 +35,7 @@ const message: fc.Arbitrary<Message> = fc.oneof(
     kind: fc.constant("propose" as const),
     data: fc.array(data, { minLength: 1, maxLength: 3 }),
     token,
+    isUnbound: fc.constantFrom(undefined, true as const),
   }),
   fc.record({ ...envelope, kind: fc.constant("read-index" as const), context: counter, token }),
   fc.record({

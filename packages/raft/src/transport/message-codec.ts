@@ -37,6 +37,7 @@ function createWireMessage(kind: number, { from, to, term }: Message): Mutable<P
     stalled: false,
     token: 0,
     announced: 0,
+    bound: false,
   };
 }
 
@@ -134,6 +135,7 @@ function messageToWire(message: Message): Mutable<PeerMessage> {
       return wire;
     case "propose":
       wire.data = message.data;
+      wire.bound = !message.isUnbound;
       wire.token = message.token ?? 0;
       return wire;
     case "read-index":
@@ -254,8 +256,10 @@ export function messageFromWire(wire: PeerMessage): Message {
       const kind = isPreVote ? "pre-vote-response" : "vote-response";
       return { kind, from, to, term, granted: !wire.rejected, runId: checkRunId(context) };
     }
-    case PeerMessageKind.PROPOSE:
-      return { kind: "propose", from, to, term, data: wire.data, token };
+    case PeerMessageKind.PROPOSE: {
+      const isUnbound = wire.bound ? undefined : true;
+      return { kind: "propose", from, to, term, data: wire.data, token, isUnbound };
+    }
     case PeerMessageKind.READ_INDEX:
       return { kind: "read-index", from, to, term, context, token };
     case PeerMessageKind.READ_INDEX_RESPONSE:

@@ -83,9 +83,9 @@ export const KV_MUTANTS: readonly Mutant[] = [
     file: "packages/raft/src/node/start-raft-node.ts",
     edits: [
       {
-        find: "this.raw.propose(this.#proposals.take());",
+        find: "this.raw.propose(data, isUnbound);",
         replace:
-          "{\n            const taken = this.#proposals.take();\n            const isNext = this.passedTo !== undefined && this.passedTo !== raft.leader;\n            this.raw.propose(isNext ? [...this.passed, ...taken] : taken);\n            this.passedTo = raft.leader;\n            this.passed = taken;\n        }",
+          "{\n            const isNext = this.passedTo !== undefined && this.passedTo !== raft.leader;\n            this.raw.propose(isNext ? [...this.passed, ...data] : data, isUnbound);\n            this.passedTo = raft.leader;\n            this.passed = data;\n        }",
       },
     ],
     expects: ["linearizable"],
