@@ -85,4 +85,5 @@ export const JOURNEYS = [
   "test/why/original.test.ts",
   "test/kubernetes/original-controllers.test.ts",
   "test/console/original.test.ts",
+  "test/console/images.test.ts",
 ];

@@ -118,14 +118,9 @@ describe.skipIf(findTool("chromium") === undefined)("sagong console", () => {
     await page.getByRole("log").getByText(MARKUP).waitFor();
     // People press Enter only after they have seen the result.
     await page.keyboard.press("Control+k");
-    const lastAnswer = page.waitForResponse(
-      async (response) =>
-        /"text":"node"/.test(response.request().postData() ?? "") &&
-        !(await response.json()).isLoading,
-    );
     await page.getByRole("combobox", { name: "Search objects and actions" }).fill("cordon node");
-    await lastAnswer;
     await page.getByRole("option", { name: /node-1/, selected: true }).waitFor();
+    await page.getByText("Still reading names").waitFor({ state: "detached" });
     await page.keyboard.press("Enter");
     await page.getByRole("dialog", { name: /^Cordon.*node-1/ }).waitFor();
     await page.keyboard.press("Escape");

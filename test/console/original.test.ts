@@ -79,5 +79,24 @@ describe.skipIf(!findTool("chromium") || !hasOriginalCluster())(
         await page.getByText("Not checked: the deployments: forbidden").waitFor();
       },
     );
+
+    it("marks a page as old while the API server is frozen, and recovers", async () => {
+      const console = await openConsole(cluster.kubeconfig);
+      const page = await (await browser.newContext()).newPage();
+      onTestFinished(async () => {
+        await page.close();
+        await console.close();
+      });
+      await page.goto(console.address);
+      await page.getByRole("link", { name: "Deployments", exact: true }).click();
+      await page.getByText("live", { exact: true }).waitFor();
+      process.kill(cluster.apiServerPid, "SIGSTOP");
+      try {
+        await page.getByText(/^Old since/).waitFor();
+      } finally {
+        process.kill(cluster.apiServerPid, "SIGCONT");
+      }
+      await page.getByText("live", { exact: true }).waitFor();
+    });
   },
 );

@@ -63,8 +63,10 @@ describe.skipIf(findTool("chromium") === undefined)("history in the console", ()
     await cluster.stop();
   });
 
+  /** Keeps the moment in the address, as the page's links do. */
   async function visit(path: string): Promise<void> {
-    await page.goto(new URL(`/#/${path}`, console.address).href);
+    const moment = /@[^/]+\//.exec(page.url())?.[0] ?? "";
+    await page.goto(new URL(`/#/${moment}${path}`, console.address).href);
   }
 
   it("saves an edit, unless somebody else has changed the same field", async () => {
@@ -221,15 +223,61 @@ describe.skipIf(findTool("chromium") === undefined)("history in the console", ()
     await row.getByRole("button", { name: "Show the cluster before it" }).click();
     const slider = page.getByRole("slider", { name: "Time to show" });
     await slider.waitFor();
-    await visit("configmaps?namespace=default");
+    expect(await page.getByRole("button", { name: /Undo/ }).count()).toBe(0);
+    await page.getByRole("link", { name: "Config maps" }).click();
+    await page.reload();
     await page.getByRole("link", { name: "kube-root-ca.crt" }).waitFor();
     expect(await later.count()).toBe(0);
     await visit("deployments.apps/default/web");
     await page.getByText("deployment/web").first().waitFor();
-    expect(await page.getByRole("button", { name: "Edit" }).count()).toBe(0);
+    await kubectl(["label", "deployment/web", "added=afterwards"]);
+    await page.getByRole("tab", { name: "Changes" }).click();
+    await page.getByText(/bad → good/).waitFor();
+    expect(await page.getByText("afterwards").count()).toBe(0);
+    expect(await page.getByRole("button", { name: /Edit|Undo/ }).count()).toBe(0);
     await slider.press("End");
     await page.getByRole("button", { name: "Edit" }).waitFor();
     await visit("configmaps?namespace=default");
     await later.waitFor();
+  });
+
+  it("asks before typed text is lost, and keeps it when its object or key is deleted", async () => {
+    await cluster.sagong(["kv", `--endpoints=${cluster.endpoints[0]}`, "put", "draft", "1"]);
+    const edits = [
+      {
+        path: "configmaps/default/later",
+        field: "YAML of the object",
+        remove: ["delete", "configmap", "later"],
+      },
+      {
+        path: "store?key=draft",
+        field: "Value",
+        remove: ["kv", `--endpoints=${cluster.endpoints[0]}`, "del", "draft"],
+      },
+    ];
+    for (const { path, field, remove } of edits) {
+      await visit(path);
+      await page.getByRole("button", { name: "Edit" }).click();
+      const editor = page.getByRole("textbox", { name: field });
+      await editor.fill("typed");
+      const asked = page.waitForEvent("dialog").then((question) => question.dismiss());
+      await page.getByRole("link", { name: "Overview" }).click();
+      await asked;
+      await page.waitForURL((url) => url.hash.includes(path));
+      await cluster.sagong(remove);
+      await page.getByText(/was deleted/).waitFor();
+      expect(await (field === "Value" ? editor.inputValue() : editor.innerText())).toBe("typed");
+      page.once("dialog", (question) => void question.accept());
+      await page.getByRole("link", { name: "Overview" }).click();
+      await page.getByRole("region", { name: "Deleted" }).getByText("later").waitFor();
+    }
+  });
+
+  it("shows a deletion on the open overview, with its namespace", async () => {
+    await kubectl(["create", "secret", "generic", "brief", "--namespace=shop"]);
+    const change = page.locator(".latest-change").filter({ hasText: "secret/brief" });
+    await change.getByText("in shop").waitFor();
+    await kubectl(["delete", "secret", "brief", "--namespace=shop"]);
+    await page.getByRole("region", { name: "Deleted" }).getByText("brief").waitFor();
   });
 });

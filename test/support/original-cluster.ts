@@ -61,6 +61,7 @@ export class OriginalCluster {
   readonly folder: string;
   /** The administrator's kubeconfig. */
   kubeconfig = "";
+  apiServerPid = 0;
   readonly #pki: ClusterPki;
   readonly #options: OriginalOptions;
   /** `stop()` runs these in reverse order. */
@@ -157,6 +158,7 @@ export class OriginalCluster {
         ...(this.#options.apiServerFlags ?? []),
       ],
     });
+    this.apiServerPid = server.pid;
     this.#server = server.url;
     this.kubeconfig = await this.#addIdentity("kubernetes-admin", "system:masters");
   }

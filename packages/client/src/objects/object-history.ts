@@ -30,11 +30,12 @@ export async function historyOf(
   calls: ApiCalls,
   resource: Resource,
   key: ObjectKey,
-  options: { readonly limit?: number | undefined } = {},
+  /** `until`: the last revision to include. Default: the latest. */
+  options: { readonly limit?: number | undefined; readonly until?: number | undefined } = {},
 ): Promise<ObjectHistory> {
   const wanted = options.limit || DEFAULT_CHANGES;
   let changes: readonly ObjectChange[] = [];
-  for (let before = "latest"; ;) {
+  for (let before = options.until === undefined ? "latest" : String(options.until + 1); ;) {
     const query = queryText({ limit: wanted - changes.length, before });
     const path = `/sagong/history${resourcePath(resource, key)}${query}`;
     const answer = await explainIfUnsupported(calls.json({ method: "GET", path }));

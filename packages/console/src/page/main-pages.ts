@@ -10,8 +10,10 @@ export interface MainPage {
 }
 
 /** The pages that are not about one type. */
-export const MAIN_PAGES: readonly MainPage[] = [
-  { type: OVERVIEW, title: "Overview", icon: LayoutDashboard, href: "#/" },
-  { type: TIMELINE, title: "Timeline", icon: ChartGantt, href: tableLink(TIMELINE) },
-  { type: STORE, title: "Store", icon: Database, href: tableLink(STORE) },
-];
+export function mainPages(): readonly MainPage[] {
+  return [
+    { type: OVERVIEW, title: "Overview", icon: LayoutDashboard, href: tableLink("") },
+    { type: TIMELINE, title: "Timeline", icon: ChartGantt, href: tableLink(TIMELINE) },
+    { type: STORE, title: "Store", icon: Database, href: tableLink(STORE) },
+  ];
+}

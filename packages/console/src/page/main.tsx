@@ -1,7 +1,6 @@
 /** Entry of the page: signs in, and shows the console. */
 import { render } from "preact";
 import { App } from "./app.tsx";
-import { loadFrameData } from "./frame-data.ts";
 import { listenToKeys } from "./keys.ts";
 import { CallFailure, signIn } from "./session.ts";
 import { SignInHelp } from "./sign-in-help.tsx";
@@ -12,7 +11,6 @@ try {
     render(<App />, document.body);
     listenToKeys();
     connect();
-    await loadFrameData();
   } else {
     render(<SignInHelp />, document.body);
   }

@@ -12,7 +12,7 @@ export function NamespaceChoice({
 }: {
   readonly namespace?: string | undefined;
 }): JSX.Element {
-  const { content } = useTable({
+  const { output } = useTable({
     type: "namespaces",
     search: "",
     isTroubleOnly: false,
@@ -30,7 +30,7 @@ export function NamespaceChoice({
         onChange={({ currentTarget }) => changeSettings({ namespace: currentTarget.value.trim() })}
       />
       <datalist id="namespaces">
-        {content.value?.rows.map(({ name }) => (
+        {output?.rows.map(({ name }) => (
           <option key={name} value={name} />
         ))}
       </datalist>

@@ -1,23 +1,22 @@
-/** The moment that the console shows. */
+/** The moment that the console shows. It is part of the page's address. */
 import { computed, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import type { PastMoment } from "../protocol/timeline.ts";
 import { tick } from "./clock.ts";
+import { route, showMoment } from "./route.ts";
 import { call } from "./session.ts";
-
-const moment = signal<PastMoment | undefined>(undefined);
 
 /** Whether the user has opened the time slider. It is also shown whenever the past is. */
 export const isTimeControlOpen: Signal<boolean> = signal(false);
 
 /** The moment in the past that is shown, or undefined for the present. */
-export const past: ReadonlySignal<PastMoment | undefined> = moment;
+export const past: ReadonlySignal<PastMoment | undefined> = computed(() => route.value.moment);
 
 /**
  * The time from which ages on the page are computed. Advances only while the console shows the
  * present.
  */
 export const nowMs: ReadonlySignal<number> = computed(() =>
-  moment.value ? Date.parse(moment.value.time) : tick.value,
+  past.value ? Date.parse(past.value.time) : tick.value,
 );
 
 /**
@@ -33,10 +32,10 @@ let choices = 0;
 export async function goToTime(atMs: number): Promise<void> {
   const choice = ++choices;
   const found = await call("moment", { atMs });
-  if (choice === choices) moment.value = found;
+  if (choice === choices) showMoment(found);
 }
 
 export function goToNow(): void {
   choices++;
-  moment.value = undefined;
+  showMoment(undefined);
 }

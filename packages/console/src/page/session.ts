@@ -9,6 +9,7 @@ import {
   type CallOutput,
   STATUS_HEADER,
 } from "../protocol/calls.ts";
+import { route } from "./route.ts";
 
 const TOKEN_KEY = "token";
 /** Timeout for a reply from another tab. */
@@ -54,15 +55,15 @@ export async function signIn(): Promise<boolean> {
 
 export interface CallOptions {
   readonly signal?: AbortSignal;
-  /** Revision of an earlier state to ask about. Default: now. */
-  readonly at?: number | undefined;
 }
 
+/** For the user's actions, which the server refuses in the past. Pages read with `useCall()`. */
 export async function call<N extends CallName>(
   name: N,
   input: CallInput<N>,
-  { signal, at }: CallOptions = {},
+  { signal }: CallOptions = {},
 ): Promise<CallOutput<N>> {
+  const at = name === "ping" || name === "moment" ? undefined : route.peek().moment?.revision;
   const query = at === undefined ? "" : `?at=${at}`;
   return (await post(`/call/${name}${query}`, input, signal)) as CallOutput<N>; // The server's format.
 }

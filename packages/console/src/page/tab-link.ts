@@ -1,7 +1,6 @@
 import type { ObjectLocation } from "../protocol/objects.ts";
+import type { ObjectTab } from "../protocol/pages.ts";
 import { objectLink } from "./route.ts";
-
-export type ObjectTab = "summary" | "logs" | "changes" | "events" | "yaml" | "terminal";
 
 /** The address of a tab of an object's page. `edit` is the YAML tab with the editor open. */
 export function tabLink(

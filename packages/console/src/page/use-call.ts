@@ -1,44 +1,47 @@
-import { type ReadonlySignal, useSignal } from "@preact/signals";
-import { useEffect, useRef } from "preact/hooks";
-import { type RepeatedCall, createRepeatedCall } from "../calls/ask-again.ts";
+/** Answers of the server that are read again at intervals. */
+import type { ReadonlySignal } from "@preact/signals";
 import type { CallInput, CallName, CallOutput } from "../protocol/calls.ts";
-import { past } from "./past.ts";
-import { call } from "./session.ts";
+import { hasHistory } from "./frame-data.ts";
+import { type Data, useData } from "./use-data.ts";
 
-export interface CallState<T> {
-  /** The latest answer. Undefined until the first one. */
-  readonly output: T | undefined;
-  readonly error: unknown;
-}
+const REFRESH_MS = 5_000;
+/** Without a history, each reading of changes lists many kinds of objects. */
+const changesRefreshMs = (): number => (hasHistory.peek() ? REFRESH_MS : 60_000);
 
-/**
- * Calls the server for the shown moment, and again whenever `version` or `input` changes. The old
- * answer stays until the new one arrives. A new `input` cancels the running call.
- */
+/** The calls with another interval. */
+const OWN_REFRESH_MS: { readonly [N in CallName]?: (answer: CallOutput<N>) => number } = {
+  status: () => 2_000,
+  changes: changesRefreshMs,
+  latestChanges: changesRefreshMs,
+  timeline: changesRefreshMs,
+  storeMembers: () => 3_000,
+  usage: () => 15_000, // Nodes take a sample this often.
+  machineUsage: () => 15_000,
+  types: () => 15_000,
+  search: ({ isLoading }) => (isLoading ? 200 : Infinity),
+  cluster: () => Infinity,
+  firstMoment: () => Infinity,
+  planAction: () => Infinity,
+};
+
+/** Asks about the shown moment. A new `version` asks again at once. */
 export function useCall<N extends CallName>(
   name: N,
   input: CallInput<N>,
-  version: unknown,
-): ReadonlySignal<CallState<CallOutput<N>>> {
-  const state = useSignal<CallState<CallOutput<N>>>({ output: undefined, error: undefined });
-  const question = useRef<RepeatedCall | undefined>(undefined);
-  const inputText = JSON.stringify(input);
-  useEffect(() => {
-    const stop = new AbortController();
-    const { signal } = stop;
-    question.current = createRepeatedCall(async () => {
-      try {
-        const output = await call(name, input, { signal, at: past.value?.revision });
-        if (!signal.aborted) state.value = { output, error: undefined };
-      } catch (error) {
-        if (!signal.aborted) state.value = { ...state.value, error };
-      }
-    });
-    return () => {
-      question.current?.stop();
-      stop.abort();
-    };
-  }, [inputText]);
-  useEffect(() => question.current?.askAgain(), [inputText, version]);
-  return state;
+  version?: unknown,
+): ReadonlySignal<Data<CallOutput<N>>> {
+  return useData<CallOutput<N>>({
+    source: name.startsWith("store") ? "store" : "cluster",
+    key: JSON.stringify(input),
+    version,
+    request: () => ({ kind: "call", name, input }),
+    take: (update, known) => {
+      if (update.kind !== "answer") return undefined;
+      // An equal answer keeps its identity, so that nothing is drawn again.
+      const isSame = JSON.stringify(update.output) === JSON.stringify(known);
+      return isSame ? known : (update.output as CallOutput<N>); // The server's format.
+    },
+    refreshMs: OWN_REFRESH_MS[name] ?? (() => REFRESH_MS),
+    isOfFrame: name === "cluster" || name === "types",
+  });
 }

@@ -38,6 +38,8 @@ import type {
 import type { Topology } from "./topology.ts";
 
 export interface ConsoleCalls {
+  /** Shows that the console runs, and that it accepts the token. */
+  readonly ping: { readonly input: object; readonly output: object };
   /** Describes the cluster and the signed-in user. */
   readonly cluster: { readonly input: object; readonly output: ClusterSummary };
   /** Lists the types of objects, custom ones too. */

@@ -8,10 +8,8 @@ export interface LogLine {
   readonly text: string;
 }
 
-/** Tells that no more lines follow. */
-export interface LogEnd {
-  /** The lines are those of a past moment, or their object is deleted. */
-  readonly reason: "past" | "deleted";
-  /** Reasons why lines are missing. */
-  readonly missing: readonly string[];
-}
+/** The time of the latest line that a page has, by `POD/CONTAINER`. */
+export type LogPositions = Readonly<Record<string, string>>;
+
+/** Why no more lines follow: they are those of a past moment, or their object is deleted. */
+export type LogEnd = "past" | "deleted";

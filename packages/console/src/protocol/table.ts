@@ -60,13 +60,6 @@ export interface TableUpdate {
   readonly first: number;
   /** Visible rows. A number stands for the row at that index in the previous update. */
   readonly rows: readonly (TableRow | number)[];
-  readonly state: SourceState;
+  /** Whether the first list of the objects is incomplete. */
+  readonly isLoading: boolean;
 }
-
-/** Whether the server receives the changes of a resource. */
-export type SourceState =
-  | { readonly kind: "loading" }
-  | { readonly kind: "live" }
-  /** The objects show a past state. */
-  | { readonly kind: "past" }
-  | { readonly kind: "broken"; readonly message: string; readonly sinceMs: number };

@@ -4,26 +4,27 @@
  * other ports of this machine would also receive them.
  */
 import { gunzipSync } from "node:zlib";
-import { isApiError } from "@sagong/api";
-import { errorText, tryParseJson } from "@sagong/base";
+import { tryParseJson } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import { ObjectError } from "@sagong/client/objects";
-import { ConnectionError } from "@sagong/client/rest";
 import { acceptWebsocket } from "@sagong/client/streaming";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import { type CallError, STATUS_HEADER } from "../protocol/calls.ts";
 import { STREAM_PROTOCOL, TOKEN_PROTOCOL_PREFIX } from "../protocol/stream.ts";
 import { findCall } from "./calls.ts";
 import type { ClusterAccess } from "./cluster-access.ts";
+import { describeFailure } from "./describe-failure.ts";
 import { type PageFile, pageFile } from "./page-files.ts";
 import { refusalOf } from "./refuse-request.ts";
 import { SECURITY_HEADERS } from "./security-headers.ts";
 import type { SignIn } from "./sign-in.ts";
+import type { SourceMonitor } from "./source-monitor.ts";
 import { serveStream } from "./stream/serve-stream.ts";
 
 export interface RequestContext {
   readonly signIn: SignIn;
   readonly cluster: ClusterAccess;
+  readonly monitor: SourceMonitor;
 }
 
 interface JsonResponse {
@@ -37,7 +38,6 @@ const MAX_BODY_BYTES = 4 * 1024 * 1024;
 /** The routes other than calls and static files. Each needs a row in docs/operate/access.md. */
 export const CONSOLE_PATHS = { stream: "/stream", signIn: "/sign-in" } as const;
 
-const MAX_MESSAGE_BYTES = 64 * 1024;
 const NO_TOKEN = "expected the token of a signed-in browser";
 
 /** Never rejects. */
@@ -85,9 +85,9 @@ async function answerStream(
   }
   if (!request.takeConnection)
     return sendJson(response, errorResponse(400, "expected a WebSocket"));
-  const options = { protocol: STREAM_PROTOCOL, maxMessageBytes: MAX_MESSAGE_BYTES };
+  const options = { protocol: STREAM_PROTOCOL, maxMessageBytes: MAX_BODY_BYTES };
   const socket = await acceptWebsocket(request, options);
-  if (socket) await serveStream(socket, context.cluster);
+  if (socket) await serveStream(socket, context.cluster, context.monitor);
 }
 
 async function answerCall(
@@ -126,9 +126,8 @@ async function readInput(request: HttpRequest): Promise<object> {
 }
 
 function answerOfError(error: unknown): JsonResponse {
-  if (isApiError(error)) return errorResponse(error.code, error.message);
-  if (error instanceof ConnectionError) return errorResponse(502, error.message);
-  return errorResponse(error instanceof ObjectError ? 400 : 500, errorText(error));
+  const { status, message } = describeFailure(error);
+  return errorResponse(status, message);
 }
 
 function errorResponse(status: number, message: string): JsonResponse {

@@ -1,5 +1,5 @@
 /** The calls of the page, by their names. */
-import { momentOf } from "@sagong/client/objects";
+import { momentOf, ObjectError } from "@sagong/client/objects";
 import type { CallInput, CallName, CallOutput } from "../protocol/calls.ts";
 import { actOnObject } from "./calls/act-on-object.ts";
 import { createObjects } from "./calls/create-objects.ts";
@@ -37,8 +37,9 @@ type Call<N extends CallName> = (
 ) => Promise<CallOutput<N>>;
 
 const CALLS: { readonly [N in CallName]: Call<N> } = {
-  cluster: describeCluster,
-  types: listTypes,
+  ping: async () => ({}),
+  cluster: (input, { present }) => describeCluster(input, present),
+  types: (input, { present }) => listTypes(input, present),
   search: searchObjects,
   status: readStatus,
   machineUsage: readMachineUsage,
@@ -58,9 +59,9 @@ const CALLS: { readonly [N in CallName]: Call<N> } = {
   ports: listPorts,
   forwardPort,
   closePort,
-  timeline: readTimeline,
+  timeline: (input, { present }) => readTimeline(input, present),
   moment: ({ atMs }, { session }) => momentOf(session.calls, new Date(atMs).toISOString()),
-  firstMoment: findFirstMoment,
+  firstMoment: (input, { present }) => findFirstMoment(input, present),
   changes: readChanges,
   deleted: listDeleted,
   undo: undoChange,
@@ -74,7 +75,7 @@ const CALLS: { readonly [N in CallName]: Call<N> } = {
 
 export const CALL_NAMES: readonly string[] = Object.keys(CALLS);
 
-/** After these calls, the status of the cluster is read again. */
+/** These calls are refused in the past. After them, the status of the cluster is read again. */
 const CHANGING: ReadonlySet<string> = new Set<CallName>([
   "act",
   "create",
@@ -93,6 +94,8 @@ export function findCall(path: string): AnyCall | undefined {
   if (!Object.hasOwn(CALLS, name)) return undefined;
   const call = CALLS[name as CallName] as AnyCall; // The page sends its input.
   if (!CHANGING.has(name)) return call;
-  return (input, cluster, signal) =>
-    call(input, cluster, signal).finally(() => cluster.statuses.forget());
+  return async (input, cluster, signal) => {
+    if (cluster.isPast) throw new ObjectError("the past cannot be changed: go back to now first");
+    return call(input, cluster, signal).finally(() => cluster.statuses.forget());
+  };
 }

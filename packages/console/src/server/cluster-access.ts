@@ -39,8 +39,8 @@ export interface ClusterAccessOptions {
   readonly store: StoreAccess;
   readonly forwards: PortForwards;
   readonly shells: Shells;
-  /** Default: false. */
-  readonly isPast?: boolean;
+  /** For an earlier state: the access to the present. */
+  readonly present?: ClusterAccess;
 }
 
 export class ClusterAccess {
@@ -51,6 +51,7 @@ export class ClusterAccess {
   readonly forwards: PortForwards;
   readonly shells: Shells;
   readonly clock: Clock;
+  readonly present: ClusterAccess;
   readonly isPast: boolean;
   readonly lasting: AnswerCache = new AnswerCache();
   readonly names: NameIndex = new NameIndex();
@@ -64,7 +65,7 @@ export class ClusterAccess {
 
   /** Without a session, only the store is available. */
   constructor(session: ObjectSession | undefined, place: ClusterAccessOptions) {
-    const { server, clock, store, forwards, shells, isPast = false } = place;
+    const { server, clock, store, forwards, shells, present = this } = place;
     this.#place = place;
     this.#session = session;
     this.server = server;
@@ -72,7 +73,8 @@ export class ClusterAccess {
     this.store = store;
     this.forwards = forwards;
     this.shells = shells;
-    this.isPast = isPast;
+    this.present = present;
+    this.isPast = present !== this;
     this.statuses = new SharedStatuses(
       (namespace, checkWanted) =>
         readClusterStatus(this.session, { namespace, maxPods: MAX_CHECKED_PODS, checkWanted }),
@@ -115,7 +117,7 @@ export class ClusterAccess {
     const known = this.#past.get(revision);
     if (known) return known;
     const session = await openPastSession(this.session, String(revision));
-    const past = new ClusterAccess(session, { ...this.#place, isPast: true });
+    const past = new ClusterAccess(session, { ...this.#place, present: this });
     this.#past.set(revision, past);
     const [oldest] = this.#past;
     if (oldest && this.#past.size > MAX_PAST) {
@@ -123,6 +125,13 @@ export class ClusterAccess {
       oldest[1].close();
     }
     return past;
+  }
+
+  /** Drops the watches and answers that an outage may have left hanging or outdated. */
+  forgetReadings(): void {
+    this.statuses.forget();
+    this.close();
+    this.#past.clear();
   }
 
   close(): void {

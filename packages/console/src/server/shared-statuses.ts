@@ -56,11 +56,11 @@ export class SharedStatuses {
       const ageMs = Math.max(MIN_AGE_MS, AGE_FACTOR * (nowMs - beganMs));
       shared.expiresMs = nowMs + Math.min(ageMs, MAX_AGE_MS);
     };
-    shared.reading.then(setExpiry, setExpiry); // The caller gets the error.
+    shared.reading.then(setExpiry, () => (shared.expiresMs = 0)); // The caller gets the error.
     return shared.reading;
   }
 
-  /** Call this after the user has changed something. */
+  /** Call this after the user has changed something, and after an outage. */
   forget(): void {
     this.#readings.clear();
   }

@@ -1,9 +1,7 @@
 /** CPU and memory of a node, a pod or a workload during the last hour. */
-import { useComputed } from "@preact/signals";
 import { Info } from "lucide-preact";
 import type { JSX } from "preact";
 import type { ObjectLocation } from "../../protocol/objects.ts";
-import { tick } from "../clock.ts";
 import { ErrorNote } from "../error-note.tsx";
 import { past } from "../past.ts";
 import { Icon } from "../ui/icon.tsx";
@@ -20,8 +18,6 @@ const WITH_USAGE: readonly string[] = [
   "jobs.batch",
 ];
 
-/** Nodes take a sample this often. */
-const REFRESH_MS = 15_000;
 const NO_USAGE =
   "No CPU or memory was measured in the last hour. Running pods are measured every 15 seconds.";
 
@@ -31,9 +27,8 @@ export function UsageCharts({ place }: { readonly place: ObjectLocation }): JSX.
 }
 
 function Charts({ place }: { readonly place: ObjectLocation }): JSX.Element {
-  const round = useComputed(() => Math.floor(tick.value / REFRESH_MS)).value;
-  const { output, error } = useCall("usage", place, round).value;
-  const changes = useCall("changes", place, round).value;
+  const { output, error } = useCall("usage", place).value;
+  const changes = useCall("changes", place).value;
   const { history, notes = [] } = output ?? {};
   const isEmpty = output !== undefined && !history && notes.length === 0;
   return (

@@ -3,6 +3,7 @@ import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { ErrorNote } from "../error-note.tsx";
+import { useUnsavedText } from "../unsaved-text.ts";
 import { useWork } from "../use-work.ts";
 import { type ExplainedField, FieldNote } from "./field-note.tsx";
 import type { YamlEditor, YamlEditorOptions } from "./yaml-editor.ts";
@@ -15,6 +16,8 @@ interface EditorFieldProps extends Omit<YamlEditorOptions, "onField"> {
 export function EditorField({ text, ...options }: EditorFieldProps): JSX.Element {
   const frame = useRef<HTMLDivElement>(null);
   const explained = useSignal<ExplainedField | undefined>(undefined);
+  const isChanged = useSignal(false);
+  useUnsavedText(isChanged.value);
   const { error, run } = useWork();
   useEffect(() => {
     let editor: YamlEditor | undefined;
@@ -24,7 +27,11 @@ export function EditorField({ text, ...options }: EditorFieldProps): JSX.Element
       const onField = (field: ExplainedField | undefined): void => {
         explained.value = field;
       };
-      editor = openYamlEditor(frame.current, text, { ...options, onField });
+      const onChange = (changed: string): void => {
+        isChanged.value = changed !== text;
+        options.onChange(changed);
+      };
+      editor = openYamlEditor(frame.current, text, { ...options, onField, onChange });
     });
     return () => editor?.close();
   }, []);

@@ -4,6 +4,7 @@ import { Undo2 } from "lucide-preact";
 import type { ComponentChildren, JSX } from "preact";
 import type { ObjectLocation } from "../../protocol/objects.ts";
 import { ErrorNote } from "../error-note.tsx";
+import { past } from "../past.ts";
 import { call } from "../session.ts";
 import { Button } from "../ui/button.tsx";
 
@@ -45,6 +46,7 @@ export function UndoButton(props: UndoButtonProps): JSX.Element {
       error.value = reason;
     }
   };
+  if (past.value) return <div class="button-row">{children}</div>;
   const { value } = state;
   const isPlanned = value.kind === "planned" && value.lines.length > 0;
   return (

@@ -2,15 +2,16 @@
 import { useSignal } from "@preact/signals";
 import { Menu as MenuIcon, Unplug, X } from "lucide-preact";
 import type { ComponentChildren, JSX } from "preact";
-import { useEffect } from "preact/hooks";
+import { useEffect, useLayoutEffect } from "preact/hooks";
 import { ErrorNote } from "../error-note.tsx";
-import { past } from "../past.ts";
-import { route } from "../route.ts";
+import { route, STORE, tableLink } from "../route.ts";
 import { SearchButton } from "../search/search-button.tsx";
-import { connectionState } from "../stream.ts";
 import { Button } from "../ui/button.tsx";
 import { Icon } from "../ui/icon.tsx";
-import { frameFailure, hasHistory, hasObjects } from "../frame-data.ts";
+import { hasHistory, hasObjects, setFrameData } from "../frame-data.ts";
+import { clockText } from "../ui/time.tsx";
+import { useCall } from "../use-call.ts";
+import { pageAge } from "../use-data.ts";
 import { Navigation } from "./navigation.tsx";
 import { TimeControl } from "./time-control.tsx";
 
@@ -20,6 +21,10 @@ export function Frame({ children }: { readonly children: ComponentChildren }): J
   const closeMenu = (): void => {
     isMenuOpen.value = false;
   };
+  const summary = useCall("cluster", {}).value;
+  const types = useCall("types", {}).value;
+  useLayoutEffect(() => setFrameData(summary.output, types.output), [summary, types]);
+  const age = pageAge.value;
   useEffect(closeMenu, [route.value]);
   return (
     <div class={`frame ${isMenuOpen.value ? "with-menu" : ""}`}>
@@ -34,36 +39,34 @@ export function Frame({ children }: { readonly children: ComponentChildren }): J
             onClick={() => (isMenuOpen.value = !isMenuOpen.value)}
           />
         )}
-        <a class="brand" href="#/">
+        <a class="brand" href={tableLink("")}>
           <span class="logo" />
           Sagong
         </a>
         {hasObjects.value && <SearchButton />}
-        {hasHistory.value && <TimeControl />}
+        {hasHistory.value && route.value.type !== STORE && <TimeControl />}
       </header>
       {hasObjects.value && <Navigation onChoose={closeMenu} />}
-      <main class={past.value ? "past" : undefined}>
+      <main data-age={age.kind}>
         {isMenuOpen.value && <h1 class="hidden menu-title">Menu</h1>}
-        {connectionState.value === "lost" ? (
-          <LostConnection />
+        {"reason" in age ? (
+          <div class="age-note" role="alert">
+            <Icon of={Unplug} />
+            <p>
+              <strong>
+                {age.kind === "old"
+                  ? `This is the state of ${clockText(age.sinceMs)}`
+                  : "The state is unknown"}
+                :
+              </strong>{" "}
+              {age.reason.replace(/(?<![.?])$/, ".")} This page tries again by itself.
+            </p>
+          </div>
         ) : (
-          <ErrorNote error={frameFailure.value} />
+          <ErrorNote error={summary.error ?? types.error} />
         )}
         {children}
       </main>
-    </div>
-  );
-}
-
-/** The page stays, so that an edit or a shell survives the interruption. */
-function LostConnection(): JSX.Element {
-  return (
-    <div class="lost-connection" role="alert">
-      <Icon of={Unplug} />
-      <p>
-        <strong>The console does not answer.</strong> Is <code>sagong console</code> still running?
-        This page is out of date, and connects again by itself.
-      </p>
     </div>
   );
 }

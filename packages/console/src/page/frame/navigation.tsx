@@ -8,8 +8,8 @@ import { route, tableLink } from "../route.ts";
 import { Icon } from "../ui/icon.tsx";
 import { kindIcon } from "../ui/kind-icon.ts";
 import { Loading } from "../ui/loading.tsx";
-import { cluster, frameFailure, types } from "../frame-data.ts";
-import { MAIN_PAGES, type MainPage } from "../main-pages.ts";
+import { cluster, types } from "../frame-data.ts";
+import { mainPages, type MainPage } from "../main-pages.ts";
 
 /** Titles for types whose full name does not fit. */
 const SHORT_TITLES: ReadonlyMap<string, string> = new Map([
@@ -32,8 +32,8 @@ export function Navigation({ onChoose }: { readonly onChoose: () => void }): JSX
       onClick={({ target }) => (target as Element).closest("a") && onChoose()}
     >
       <div class="side-links">
-        <Links pages={MAIN_PAGES} />
-        {all.length === 0 && frameFailure.value === undefined && <Loading lines={8} />}
+        <Links pages={mainPages()} />
+        {all.length === 0 && <Loading lines={8} />}
         {groups
           .filter(({ members }) => members.length > 0)
           .map(({ title, members }) => (

@@ -8,10 +8,10 @@ import { positionOf, sliderRange } from "../../timeline/slider-range.ts";
 import { pageClock, tick } from "../clock.ts";
 import { ErrorNote } from "../error-note.tsx";
 import { goToTime, goToNow, isTimeControlOpen, past } from "../past.ts";
-import { call } from "../session.ts";
 import { Button } from "../ui/button.tsx";
 import { Icon } from "../ui/icon.tsx";
 import { clockText } from "../ui/time.tsx";
+import { useCall } from "../use-call.ts";
 
 /**
  * Debounce time after the last movement. A user who holds an arrow key wants only the final
@@ -36,25 +36,20 @@ export function TimeControl(): JSX.Element {
 
 function TimeSlider({ onClose }: { readonly onClose: () => void }): JSX.Element {
   const error = useSignal<unknown>(undefined);
-  /** Beginning of the history. Undefined until it is known. */
-  const firstMs = useSignal<number | undefined>(undefined);
+  const first = useCall("firstMoment", {}).value;
+  const firstMs = first.output && Date.parse(first.output.time);
   /** The chosen slider position. Kept until the console shows that moment. */
   const chosen = useSignal<number | undefined>(undefined);
   const timer = useRef<Timer | undefined>(undefined);
   const fail = (reason: unknown): void => {
     error.value = reason;
   };
-  useEffect(() => {
-    call("firstMoment", {})
-      .then(({ time }) => (firstMs.value = Date.parse(time)))
-      .catch(fail);
-    return () => timer.current?.cancel();
-  }, []);
+  useEffect(() => () => timer.current?.cancel(), []);
   const slider = useRef<HTMLInputElement>(null);
   // The slider has replaced the button that had the focus.
-  useEffect(() => void (isTimeControlOpen.value && slider.current?.focus()), [firstMs.value]);
+  useEffect(() => void (isTimeControlOpen.value && slider.current?.focus()), [firstMs]);
   const shownMs = past.value && Date.parse(past.value.time);
-  const range = sliderRange(firstMs.value ?? shownMs ?? tick.value, tick.value);
+  const range = sliderRange(firstMs ?? shownMs ?? tick.value, tick.value);
   const shown = shownMs === undefined ? 0 : positionOf(shownMs, tick.value, range);
   const go = async (position: number): Promise<void> => {
     if (position === 0) goToNow();
@@ -77,7 +72,7 @@ function TimeSlider({ onClose }: { readonly onClose: () => void }): JSX.Element 
         type="range"
         aria-label="Time to show"
         aria-valuetext={text}
-        disabled={firstMs.value === undefined}
+        disabled={firstMs === undefined}
         min={range.min}
         max={0}
         step={range.step}
@@ -92,7 +87,7 @@ function TimeSlider({ onClose }: { readonly onClose: () => void }): JSX.Element 
       <Button isSmall variant={past.value && "primary"} onClick={onClose}>
         Back to now
       </Button>
-      <ErrorNote error={error.value} />
+      <ErrorNote error={error.value ?? first.error} />
     </div>
   );
 }

@@ -38,6 +38,7 @@ export function LogLines({ lines, place, word, isAtEnd, children }: LogLinesProp
   const first = Math.max(0, Math.floor(top.value / LINE_PX) - SPARE_LINES);
   // The list is never higher than the window.
   const shown = lines.slice(first, first + Math.ceil(innerHeight / LINE_PX) + 2 * SPARE_LINES);
+  const hasContainers = lines.some(({ container }) => container !== lines[0]?.container);
   const size = { height: `${lines.length * LINE_PX}px`, paddingTop: `${first * LINE_PX}px` };
   return (
     <div
@@ -52,7 +53,12 @@ export function LogLines({ lines, place, word, isAtEnd, children }: LogLinesProp
       {lines.length === 0 && children}
       <div class="log-lines" style={size}>
         {shown.map((line, index) => (
-          <Line key={first + index} line={line} source={sourceOf(line, place)} word={word} />
+          <Line
+            key={first + index}
+            line={line}
+            source={sourceOf(line, place, hasContainers)}
+            word={word}
+          />
         ))}
       </div>
     </div>
@@ -87,9 +93,14 @@ function Line({ line: { time, pod, container, text }, source, word }: LineProps)
 
 /**
  * The container of a single pod. Otherwise the part of a pod's name that tells it apart from its
- * siblings: `web-599c66c4d4-7hrlr` becomes `7hrlr`.
+ * siblings: `web-599c66c4d4-7hrlr` becomes `7hrlr`, or `7hrlr/main` if the containers differ.
  */
-function sourceOf({ pod, container }: LogLine, { type, name }: ObjectLocation): string {
+function sourceOf(
+  { pod, container }: LogLine,
+  { type, name }: ObjectLocation,
+  hasContainers: boolean,
+): string {
   if (type === "pods") return container;
-  return pod.startsWith(`${name}-`) ? (pod.split("-").at(-1) ?? pod) : pod;
+  const short = pod.startsWith(`${name}-`) ? (pod.split("-").at(-1) ?? pod) : pod;
+  return hasContainers ? `${short}/${container}` : short;
 }

@@ -3,15 +3,14 @@ import { useSignal } from "@preact/signals";
 import { formatCount } from "@sagong/base";
 import { ScrollText, Search } from "lucide-preact";
 import type { JSX } from "preact";
-import { useEffect } from "preact/hooks";
-import { addLines } from "../../logs/log-buffer.ts";
+import { useRef } from "preact/hooks";
+import { addLines, positionsOf } from "../../logs/log-buffer.ts";
 import type { LogEnd, LogLine } from "../../protocol/logs.ts";
 import type { ObjectLocation } from "../../protocol/objects.ts";
 import { ErrorNote } from "../error-note.tsx";
-import { past } from "../past.ts";
-import { openSubscription } from "../stream.ts";
 import { EmptyState } from "../ui/empty-state.tsx";
 import { Icon } from "../ui/icon.tsx";
+import { pageAge, useData } from "../use-data.ts";
 import { LogLines } from "./log-lines.tsx";
 
 /** Types whose objects have pods. */
@@ -25,45 +24,47 @@ export const WITH_PODS: readonly string[] = [
   "services",
 ];
 
-const END_TEXTS: Readonly<Record<LogEnd["reason"], string>> = {
+const END_TEXTS: Readonly<Record<LogEnd, string>> = {
   past: "up to that time",
   deleted: "kept after its deletion",
 };
 
 /** Reads the logs for as long as it is shown. */
 export function LogSection({ place }: { readonly place: ObjectLocation }): JSX.Element | null {
-  const at = past.value?.revision;
-  return WITH_PODS.includes(place.type) ? <Logs key={at} place={place} at={at} /> : null;
+  return WITH_PODS.includes(place.type) ? <Logs place={place} /> : null;
 }
 
-interface LogsProps {
-  readonly place: ObjectLocation;
-  readonly at: number | undefined;
+interface Log {
+  readonly lines: readonly LogLine[];
+  readonly end: LogEnd | undefined;
+  readonly missing: readonly string[];
 }
 
-function Logs({ place, at }: LogsProps): JSX.Element {
-  const lines = useSignal<readonly LogLine[]>([]);
-  const end = useSignal<LogEnd | undefined>(undefined);
-  const error = useSignal<unknown>(undefined);
+function Logs({ place }: { readonly place: ObjectLocation }): JSX.Element {
   const search = useSignal("");
   const isAtEnd = useSignal(true);
-  useEffect(() => {
-    const part = openSubscription(
-      (id) => ({ kind: "logs", id, at, place }),
-      (update) => {
-        if (update.kind === "failed") error.value = update.message;
-        if (update.kind !== "logs") return;
-        lines.value = addLines(lines.value, update.lines);
-        end.value ??= update.end;
-      },
-    );
-    return () => part.close();
-  }, []);
+  const { output, error } = useData<Log>({
+    source: "cluster",
+    key: "",
+    request: (known) => ({ kind: "logs", place, after: positionsOf(known?.lines ?? []) }),
+    take: (update, known) =>
+      update.kind === "logs"
+        ? {
+            lines: addLines(known?.lines ?? [], update.lines),
+            end: update.end,
+            missing: update.missing ?? known?.missing ?? [],
+          }
+        : undefined,
+  }).value;
+  // The lines stand still while the user reads above the end.
+  const shown = useRef<readonly LogLine[]>([]);
+  if (isAtEnd.value) shown.current = output?.lines ?? [];
+  const lines = shown.current;
+  const end = output?.end;
   const word = search.value.toLowerCase();
-  const found =
-    word === "" ? lines.value : lines.value.filter(({ text }) => text.toLowerCase().includes(word));
-  const isLive = at === undefined && !end.value && isAtEnd.value;
-  const state = end.value ? END_TEXTS[end.value.reason] : isLive ? "following" : undefined;
+  const found = word === "" ? lines : lines.filter(({ text }) => text.toLowerCase().includes(word));
+  const isLive = output && pageAge.value.kind === "current" && !end && isAtEnd.value;
+  const state = end ? END_TEXTS[end] : isLive ? "following" : undefined;
   return (
     <section class="card logs" aria-label="Log viewer">
       <div class="logs-bar">
@@ -74,16 +75,20 @@ function Logs({ place, at }: LogsProps): JSX.Element {
             aria-label="Search the logs"
             placeholder="Search the logs"
             value={search.value}
-            onInput={({ currentTarget }) => (search.value = currentTarget.value)}
+            onInput={({ currentTarget }) => {
+              search.value = currentTarget.value;
+              isAtEnd.value = true;
+            }}
           />
         </span>
         <p role="status" class={isLive ? "live" : ""}>
           {formatCount(found.length, "line")}
           {state && `, ${state}`}
+          {output && lines !== output.lines && ", scroll to the end for new ones"}
         </p>
       </div>
-      <ErrorNote error={error.value} />
-      {end.value?.missing.map((reason) => (
+      <ErrorNote error={error} />
+      {output?.missing.map((reason) => (
         <p key={reason} class="logs-note">
           Lines are missing: {reason}.
         </p>

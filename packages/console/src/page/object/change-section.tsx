@@ -3,7 +3,6 @@ import { History, SearchX, Trash2 } from "lucide-preact";
 import type { JSX } from "preact";
 import type { ObjectLocation } from "../../protocol/objects.ts";
 import type { ChangeMark } from "../../protocol/timeline.ts";
-import { ErrorNote } from "../error-note.tsx";
 import { past } from "../past.ts";
 import { tableLink } from "../route.ts";
 import { MarkList } from "../timeline/mark-list.tsx";
@@ -23,7 +22,7 @@ const EXPANDED = 3;
 
 export function ChangeSection({ place, version }: SectionProps): JSX.Element {
   const { output, error } = useCall("changes", place, version).value;
-  if (!output) return error === undefined ? <Loading /> : <ErrorNote error={error} />;
+  if (!output) return <Loading error={error} />;
   if (output.length === 0) {
     return (
       <EmptyState icon={History} title="No changes are recorded">
@@ -35,7 +34,6 @@ export function ChangeSection({ place, version }: SectionProps): JSX.Element {
   const note = output.length > SHOWN && <span class="badge">{`${SHOWN} of ${output.length}`}</span>;
   return (
     <Card title="Changes" actions={note} isFlush>
-      <ErrorNote error={error} />
       <MarkList
         row={place}
         marks={output.slice(0, SHOWN)}
@@ -48,7 +46,7 @@ export function ChangeSection({ place, version }: SectionProps): JSX.Element {
 
 /** Shows who deleted a missing object, and how to restore it. */
 export function DeletionNote({ place }: { readonly place: ObjectLocation }): JSX.Element {
-  const { output } = useCall("changes", place, "").value;
+  const { output } = useCall("changes", place).value;
   const [last] = output ?? [];
   if (past.value) return <EmptyState icon={SearchX} title="This object did not exist then." />;
   if (last?.what !== "deleted") {

@@ -1,7 +1,6 @@
 import { Activity } from "lucide-preact";
 import type { JSX } from "preact";
 import type { ObjectLocation } from "../../protocol/objects.ts";
-import { ErrorNote } from "../error-note.tsx";
 import { EventMessage } from "../ui/event-message.tsx";
 import { EventReason } from "../ui/event-reason.tsx";
 import { Card } from "../ui/card.tsx";
@@ -21,8 +20,7 @@ export function EventList({ place, version }: EventListProps): JSX.Element {
   const { output, error } = useCall("events", place, version).value;
   return (
     <Card title="Events" isFlush>
-      <ErrorNote error={error} />
-      {!output && error === undefined && <Loading />}
+      {!output && <Loading error={error} />}
       {output?.length === 0 && (
         <EmptyState icon={Activity} title="No recent events">
           Events usually expire after an hour.

@@ -3,7 +3,6 @@ import { formatCount } from "@sagong/base";
 import type { JSX } from "preact";
 import { usageText } from "../../charts/chart-scale.ts";
 import type { NodeUsage, PodUsage, ResourceAmounts } from "../../protocol/nodes.ts";
-import { ErrorNote } from "../error-note.tsx";
 import { objectLink } from "../route.ts";
 import { Card } from "../ui/card.tsx";
 import { Gauge } from "../ui/gauge.tsx";
@@ -18,8 +17,7 @@ export function NodeSection({ place, version }: SectionProps): JSX.Element {
   const { output, error } = useCall("nodeUse", place, version).value;
   return (
     <Card title="Pods on this node" class="node-use" isFlush>
-      <ErrorNote error={error} />
-      {output ? <NodeAmounts use={output} /> : error === undefined && <Loading lines={3} />}
+      {output ? <NodeAmounts use={output} /> : <Loading error={error} />}
     </Card>
   );
 }

@@ -2,15 +2,13 @@
 import { useSignal } from "@preact/signals";
 import { withAnswer } from "@sagong/insight/state";
 import type { JSX } from "preact";
-import { useEffect } from "preact/hooks";
 import type { ObjectLocation, ObjectView } from "../../protocol/objects.ts";
-import { tick } from "../clock.ts";
 import { ErrorNote } from "../error-note.tsx";
 import { LogSection } from "../logs/log-section.tsx";
-import { past } from "../past.ts";
-import { openSubscription } from "../stream.ts";
 import { Loading } from "../ui/loading.tsx";
+import { unsavedEditors } from "../unsaved-text.ts";
 import { useCall } from "../use-call.ts";
+import { useData } from "../use-data.ts";
 import { DeletionNote } from "./change-section.tsx";
 import { Explanation } from "../explanation/explanation.tsx";
 import { ObjectHeader } from "./object-header.tsx";
@@ -23,53 +21,48 @@ interface ObjectPageProps {
 }
 
 interface FoundObject {
-  readonly kind: "found";
   readonly yaml: string;
   readonly view: ObjectView;
   /** Whether it is a secret whose values were not sent. */
   readonly isHidden: boolean;
 }
 
-type LoadedObject =
-  | FoundObject
-  | { readonly kind: "loading" | "gone" }
-  | { readonly kind: "failed"; readonly message: string };
-
-/** Interval for reading related objects again. They can change while the object does not. */
-const REFRESH_MS = 15_000;
+interface LoadedObject {
+  /** The latest state that the page has seen. */
+  readonly found: FoundObject | undefined;
+  readonly isGone: boolean;
+}
 
 export function ObjectPage({ place, typeTitle }: ObjectPageProps): JSX.Element {
-  const loaded = useSignal<LoadedObject>({ kind: "loading" });
   const isRevealed = useSignal(false);
   const revealsSecrets = isRevealed.value;
-  useEffect(() => {
-    const isHidden = place.type === "secrets" && !revealsSecrets;
-    const part = openSubscription(
-      (id) => ({ kind: "object", id, at: past.value?.revision, place, revealsSecrets }),
-      (update) => {
-        if (update.kind === "failed") loaded.value = { kind: "failed", message: update.message };
-        if (update.kind !== "object") return;
-        const { yaml, view } = update;
-        loaded.value = yaml && view ? { kind: "found", yaml, view, isHidden } : { kind: "gone" };
-      },
-    );
-    return () => part.close();
-  }, [revealsSecrets]);
-  const { value } = loaded;
-  if (value.kind === "found") {
+  const isHidden = place.type === "secrets" && !revealsSecrets;
+  const { output, error } = useData<LoadedObject>({
+    source: "cluster",
+    key: String(revealsSecrets),
+    request: () => ({ kind: "object", place, revealsSecrets }),
+    take: (update, known) => {
+      if (update.kind !== "object") return undefined;
+      const { yaml, view } = update;
+      if (!yaml || !view) return { found: known?.found, isGone: true };
+      return { found: { yaml, view, isHidden }, isGone: false };
+    },
+  }).value;
+  if (output?.found && (!output.isGone || unsavedEditors.value > 0)) {
     const reveal = (isShown: boolean): void => {
       isRevealed.value = isShown;
     };
-    return <FoundPage place={place} typeTitle={typeTitle} found={value} onReveal={reveal} />;
+    return (
+      <FoundPage {...{ place, typeTitle }} {...output} found={output.found} onReveal={reveal} />
+    );
   }
   return (
-    <article class="page-body object-page" aria-busy={value.kind === "loading"}>
+    <article class="page-body object-page" aria-busy={!output && error === undefined}>
       <ObjectHeader place={place} typeTitle={typeTitle} />
       <div class="page-content">
-        {value.kind === "loading" && <Loading lines={4} />}
-        {value.kind === "gone" && <DeletionNote place={place} />}
-        {value.kind === "gone" && place.type === "pods" && <LogSection place={place} />}
-        {value.kind === "failed" && <ErrorNote error={value.message} />}
+        {!output && <Loading lines={4} error={error} />}
+        {output && <DeletionNote place={place} />}
+        {output && place.type === "pods" && <LogSection place={place} />}
       </div>
     </article>
   );
@@ -77,28 +70,25 @@ export function ObjectPage({ place, typeTitle }: ObjectPageProps): JSX.Element {
 
 interface FoundPageProps extends ObjectPageProps {
   readonly found: FoundObject;
+  /** Whether the page stays only for its typed text. */
+  readonly isGone: boolean;
   readonly onReveal: (isShown: boolean) => void;
 }
 
-function FoundPage({ place, typeTitle, found, onReveal }: FoundPageProps): JSX.Element {
+function FoundPage({ place, typeTitle, found, isGone, onReveal }: FoundPageProps): JSX.Element {
   const { yaml, view, isHidden } = found;
-  /** Grows with time, and with each undo on this page. */
+  /** Grows with each undo on this page. */
   const round = useSignal(0);
-  useEffect(() => {
-    let lastMs = tick.peek();
-    return tick.subscribe((nowMs) => {
-      if (past.peek() || document.hidden || nowMs - lastMs < REFRESH_MS) return;
-      lastMs = nowMs;
-      round.value = round.peek() + 1;
-    });
-  }, []);
   const version = `${round.value} ${yaml}`;
   const { output, error } = useCall("why", place, version).value;
-  const state = withAnswer(view.state, output?.answer);
+  const state = isGone ? undefined : withAnswer(view.state, output?.answer);
   return (
     <article class="page-body object-page" aria-busy={!output && error === undefined}>
       <ObjectHeader place={place} typeTitle={typeTitle} view={view} state={state} />
       <div class="page-content">
+        <ErrorNote
+          error={isGone ? `${place.name} was deleted. Copy your text before you leave.` : undefined}
+        />
         <ObjectTabs
           {...{ place, version, yaml, view, isHidden, onReveal }}
           hasProblem={output?.answer.isWell === false}

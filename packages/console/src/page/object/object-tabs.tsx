@@ -4,6 +4,7 @@ import { Activity, FileCode, History, LayoutList, ScrollText, SquareTerminal } f
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import type { ObjectView } from "../../protocol/objects.ts";
+import type { ObjectTab } from "../../protocol/pages.ts";
 import { LogSection, WITH_PODS } from "../logs/log-section.tsx";
 import { past } from "../past.ts";
 import { route } from "../route.ts";
@@ -14,7 +15,7 @@ import { EventList } from "./event-list.tsx";
 import type { SectionProps } from "../explanation/explanation.tsx";
 import type { RevealProps } from "./reveal-button.tsx";
 import { SummaryTab } from "./summary-tab.tsx";
-import { type ObjectTab, tabLink } from "../tab-link.ts";
+import { tabLink } from "../tab-link.ts";
 import { TerminalSection } from "./terminal-section.tsx";
 import { YamlSection } from "./yaml-section.tsx";
 

@@ -1,7 +1,6 @@
 /** Opens shells in the containers of an object's pods. */
 import { SquareTerminal } from "lucide-preact";
 import type { JSX } from "preact";
-import { ErrorNote } from "../error-note.tsx";
 import { openShell } from "../terminal/open-shells.ts";
 import { Button } from "../ui/button.tsx";
 import { EmptyState } from "../ui/empty-state.tsx";
@@ -11,7 +10,7 @@ import type { SectionProps } from "../explanation/explanation.tsx";
 
 export function TerminalSection({ place, version }: SectionProps): JSX.Element {
   const { output, error } = useCall("containers", place, version).value;
-  if (!output) return error === undefined ? <Loading /> : <ErrorNote error={error} />;
+  if (!output) return <Loading error={error} />;
   if (output.length === 0) {
     return (
       <EmptyState icon={SquareTerminal} title="No container is running">

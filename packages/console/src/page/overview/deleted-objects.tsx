@@ -1,6 +1,5 @@
 /** Lists objects that users have deleted, and offers to restore them. */
 import type { JSX } from "preact";
-import { tick } from "../clock.ts";
 import { ErrorNote } from "../error-note.tsx";
 import { deletionText } from "../object/change-section.tsx";
 import { objectLink } from "../route.ts";
@@ -8,16 +7,13 @@ import { UndoButton } from "../explanation/undo-button.tsx";
 import { Card } from "../ui/card.tsx";
 import { useCall } from "../use-call.ts";
 
-/** Refresh interval. The request is expensive for the server, and users rarely delete objects. */
-const REFRESH_MS = 60_000;
-
 interface DeletedObjectsProps {
   /** Default: all namespaces. */
   readonly namespace: string | undefined;
 }
 
 export function DeletedObjects({ namespace: chosen }: DeletedObjectsProps): JSX.Element | null {
-  const { output = [], error } = useCall("deleted", {}, Math.floor(tick.value / REFRESH_MS)).value;
+  const { output = [], error } = useCall("deleted", {}).value;
   const shown = output.filter(
     ({ namespace, name }) => chosen === undefined || (namespace ?? name) === chosen,
   );

@@ -1,8 +1,6 @@
 /** The latest changes by people and programs. */
 import type { JSX } from "preact";
-import { tick } from "../clock.ts";
 import { ErrorNote } from "../error-note.tsx";
-import { hasHistory, TRACES_REFRESH_MS } from "../frame-data.ts";
 import { tableLink, TIMELINE } from "../route.ts";
 import { LinkButton } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -12,16 +10,13 @@ import { Time } from "../ui/time.tsx";
 import { useCall } from "../use-call.ts";
 import { SubjectLink } from "./subject-link.tsx";
 
-const REFRESH_MS = 5_000;
-
 /** Shows nothing if the history cannot be read. */
 export function LatestChanges({
   namespace,
 }: {
   readonly namespace: string | undefined;
 }): JSX.Element {
-  const version = Math.floor(tick.value / (hasHistory.value ? REFRESH_MS : TRACES_REFRESH_MS));
-  const { output, error } = useCall("latestChanges", { namespace }, version).value;
+  const { output, error } = useCall("latestChanges", { namespace }).value;
   if (!output?.changes) return <ErrorNote error={error} />;
   const timeline = (
     <LinkButton href={tableLink(TIMELINE, { namespace: namespace ?? "" })} variant="quiet" isSmall>
@@ -33,10 +28,14 @@ export function LatestChanges({
       <ul class="overview-list">
         {output.changes.length === 0 && <li class="dim">Nobody has changed anything yet.</li>}
         {output.changes.map(({ subject, kind, revision, time, user, text }) => (
-          <li key={`${revision} ${kind} ${subject.name} ${time} ${text}`} class="latest-change">
+          <li
+            key={`${revision} ${kind} ${subject.namespace} ${subject.name} ${time} ${text}`}
+            class="latest-change"
+          >
             <Icon of={kindIcon(kind)} />
             <SubjectLink subject={subject}>{`${kind.toLowerCase()}/${subject.name}`}</SubjectLink>
             <span class="dim">
+              {namespace === undefined && subject.namespace && `in ${subject.namespace}, `}
               {user ?? "somebody"}
               {time !== undefined && (
                 <>

@@ -1,18 +1,16 @@
 /** Gauges of the machines' CPU, memory and disk. */
 import { usageText } from "@sagong/insight/state";
 import type { JSX } from "preact";
-import { tick } from "../clock.ts";
 import { ErrorNote } from "../error-note.tsx";
 import { Card } from "../ui/card.tsx";
 import { Gauge } from "../ui/gauge.tsx";
 import { useCall } from "../use-call.ts";
 
-const REFRESH_MS = 15_000;
 const LABELS = { cpu: "CPU", memory: "Memory", disk: "Disk" };
 
 /** Shows nothing if nothing is measured, or if the user may not read nodes. */
 export function MachineUsage(): JSX.Element {
-  const { output, error } = useCall("machineUsage", {}, Math.floor(tick.value / REFRESH_MS)).value;
+  const { output, error } = useCall("machineUsage", {}).value;
   const gauges = (["cpu", "memory", "disk"] as const).flatMap((resource) => {
     const amounts = output?.[resource];
     return amounts ? { resource, ...amounts } : [];

@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import type { ObjectType } from "../../protocol/calls.ts";
 import { pluralOf } from "../../table/plural-of.ts";
+import { types } from "../frame-data.ts";
 import { tableLink } from "../route.ts";
 import { useTable } from "../use-table.ts";
 import { Icon } from "../ui/icon.tsx";
@@ -11,13 +12,12 @@ const TYPES: readonly string[] = ["nodes", "deployments.apps", "pods", "persiste
 const SHORT_TITLES: Readonly<Record<string, string>> = { PersistentVolumeClaim: "Claims" };
 
 interface ObjectCountsProps {
-  readonly types: readonly ObjectType[];
   /** Default: all namespaces. */
   readonly namespace: string | undefined;
 }
 
-export function ObjectCounts({ types, namespace }: ObjectCountsProps): JSX.Element {
-  const shown = TYPES.flatMap((type) => types.find((one) => one.type === type) ?? []);
+export function ObjectCounts({ namespace }: ObjectCountsProps): JSX.Element {
+  const shown = TYPES.flatMap((type) => types.value.find((one) => one.type === type) ?? []);
   return (
     <section class="object-counts" aria-label="Objects">
       {shown
@@ -35,10 +35,9 @@ interface ObjectCountProps extends Pick<ObjectCountsProps, "namespace"> {
 
 function ObjectCount({ of: { type, kind }, namespace }: ObjectCountProps): JSX.Element {
   const query = { type, namespace, search: "", isTroubleOnly: true, first: 0, count: 0 };
-  const { content, failure } = useTable(query);
-  const { total = 0, troubled = 0, state } = content.value ?? {};
-  const problem = failure.value ?? (state?.kind === "broken" ? state.message : undefined);
-  const isKnown = problem === undefined && state !== undefined && state.kind !== "loading";
+  const { output, error: problem } = useTable(query);
+  const { total = 0, troubled = 0 } = output ?? {};
+  const isKnown = output?.isLoading === false;
   const settings = { namespace: namespace ?? "", state: troubled > 0 ? "unhealthy" : "" };
   return (
     <a class="card object-count" href={tableLink(type, settings)} title={problem}>

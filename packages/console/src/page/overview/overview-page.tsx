@@ -4,11 +4,7 @@ import { formatCount } from "@sagong/base";
 import type { ClusterStatus } from "@sagong/insight/status";
 import { LayoutDashboard } from "lucide-preact";
 import type { JSX } from "preact";
-import type { ObjectType } from "../../protocol/calls.ts";
-import { tick } from "../clock.ts";
-import { ErrorNote } from "../error-note.tsx";
 import { past } from "../past.ts";
-import type { Route } from "../route.ts";
 import { NamespaceChoice } from "../namespace-choice.tsx";
 import { Loading } from "../ui/loading.tsx";
 import { PageHeader } from "../ui/page-header.tsx";
@@ -22,27 +18,15 @@ import { MachineUsage } from "./machine-usage.tsx";
 import { ObjectCounts } from "./object-counts.tsx";
 import { StoreProblems } from "./store-troubles.tsx";
 
-const REFRESH_MS = 2_000;
-
-interface OverviewPageProps extends Pick<Route, "settings"> {
-  readonly types: readonly ObjectType[];
-}
-
-export function OverviewPage({ types, settings }: OverviewPageProps): JSX.Element {
-  const { namespace } = settings;
-  return <Overview key={namespace} types={types} namespace={namespace} />;
-}
-
-interface OverviewProps extends Pick<OverviewPageProps, "types"> {
+interface OverviewProps {
   /** Default: the whole cluster. */
   readonly namespace: string | undefined;
 }
 
-function Overview({ types, namespace }: OverviewProps): JSX.Element {
+export function OverviewPage({ namespace }: OverviewProps): JSX.Element {
   const isNow = !past.value;
   const undos = useSignal(0);
-  const version = isNow ? Math.floor(tick.value / REFRESH_MS) + undos.value : 0;
-  const { output: status, error } = useCall("status", { namespace }, version).value;
+  const { output: status, error } = useCall("status", { namespace }, undos.value).value;
   // The history costs the server a dozen requests, which would delay the incidents.
   const showsHistory = isNow && (status !== undefined || error !== undefined);
   return (
@@ -55,15 +39,14 @@ function Overview({ types, namespace }: OverviewProps): JSX.Element {
         <NamespaceChoice namespace={namespace} />
       </PageHeader>
       <div class="page-content">
-        <ErrorNote error={error} />
         {isNow && <StoreProblems />}
-        {!status && error === undefined && <Loading lines={4} />}
+        {!status && <Loading lines={4} error={error} />}
         {status && <Incidents status={status} onUndo={() => undos.value++} />}
         {isNow && namespace === undefined && <MachineUsage />}
         <div class="overview-columns">
           <div>
             {status && <AppList apps={status.apps} />}
-            <ObjectCounts types={types} namespace={namespace} />
+            <ObjectCounts namespace={namespace} />
             {showsHistory && <DeletedObjects namespace={namespace} />}
           </div>
           {showsHistory && <LatestChanges namespace={status?.namespace ?? namespace} />}

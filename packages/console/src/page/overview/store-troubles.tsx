@@ -4,17 +4,14 @@
  */
 import { Database } from "lucide-preact";
 import type { JSX } from "preact";
-import { tick } from "../clock.ts";
 import { STORE, tableLink } from "../route.ts";
 import { Card } from "../ui/card.tsx";
 import { StateMark } from "../ui/state-mark.tsx";
 import { useCall } from "../use-call.ts";
 
-const REFRESH_MS = 5_000;
-
 /** Without access to the store, there is nothing to show. The store's page says why. */
 export function StoreProblems(): JSX.Element | null {
-  const { output } = useCall("storeMembers", {}, Math.floor(tick.value / REFRESH_MS)).value;
+  const { output } = useCall("storeMembers", {}).value;
   if (!output) return null;
   const troubled = output.filter(({ problems }) => problems.length > 0);
   if (troubled.length === 0) return null;

@@ -22,14 +22,16 @@ function Ports({ place }: { readonly place: ObjectLocation }): JSX.Element {
   /** Incremented whenever a port is opened or closed. */
   const version = useSignal(0);
   const { output = [], error } = useCall("ports", place, version.value).value;
-  const { error: failure, run } = useWork();
+  const { isBusy, error: failure, run } = useWork();
   const typed = useSignal("");
-  const open = (port: number): void =>
+  const open = (port: number): void => {
+    if (isBusy) return; // A double click opens one tab.
     run(async () => {
       const { address } = await call("forwardPort", { ...place, port });
       window.open(address, "_blank", "noopener,noreferrer");
       version.value++;
     });
+  };
   const close = (port: number): void =>
     run(async () => {
       await call("closePort", { ...place, port });

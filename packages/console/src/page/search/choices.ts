@@ -6,7 +6,7 @@ import { pluralOf } from "../../table/plural-of.ts";
 import { CREATE_ACTION } from "../actions/actions.ts";
 import { startAction } from "../actions/start-action.tsx";
 import { hasHistory, types } from "../frame-data.ts";
-import { MAIN_PAGES } from "../main-pages.ts";
+import { mainPages } from "../main-pages.ts";
 import { isTimeControlOpen, past } from "../past.ts";
 import { objectLink, tableLink } from "../route.ts";
 import { kindIcon } from "../ui/kind-icon.ts";
@@ -52,7 +52,7 @@ export function fixedChoices(text: string, verbs: readonly Verb[]): readonly Cho
       note: isCustomGroup(group) ? "Custom" : undefined,
     }));
   const pages = [
-    ...MAIN_PAGES.filter(({ title }) => matches(title)),
+    ...mainPages().filter(({ title }) => matches(title)),
     ...(words.length > 0 ? kinds : []),
   ]
     .slice(0, MAX_PAGES)

@@ -2,19 +2,21 @@
 import { useSignal } from "@preact/signals";
 import { Search } from "lucide-preact";
 import type { JSX } from "preact";
-import { useEffect, useLayoutEffect, useMemo } from "preact/hooks";
+import { useLayoutEffect, useMemo } from "preact/hooks";
+import type { SearchResult } from "../../protocol/search.ts";
 import { splitVerb } from "../../search/split-verb.ts";
-import { refreshFrameData, types } from "../frame-data.ts";
+import { types } from "../frame-data.ts";
 import { Button } from "../ui/button.tsx";
 import { Icon } from "../ui/icon.tsx";
 import { useModal } from "../ui/use-modal.ts";
+import { useCall } from "../use-call.ts";
 import { ChoiceList, choiceId } from "./choice-list.tsx";
 import { type Choice, fixedChoices, objectChoice } from "./choices.ts";
-import { SearchNotes } from "./search-notes.tsx";
-import { type FoundObjects, useFoundObjects } from "./use-found-objects.ts";
+import { type FoundObjects, SearchNotes } from "./search-notes.tsx";
 import { listVerbs } from "./verbs.ts";
 
 const MAX_LENGTH = 400;
+const NOTHING: SearchResult = { objects: [], isLoading: false, gaps: [] };
 
 export function SearchDialog({ onClose }: { readonly onClose: () => void }): JSX.Element {
   const dialog = useModal();
@@ -33,7 +35,6 @@ export function SearchDialog({ onClose }: { readonly onClose: () => void }): JSX
     onClose();
     effect();
   };
-  useEffect(() => void refreshFrameData(), []);
   // A signal causes a new render only if it is read here, and not in the effect.
   const isDue = isEntered.value && found.isCurrent;
   useLayoutEffect(() => {
@@ -112,7 +113,9 @@ function useChoices(text: string): Offer {
     verbs.flatMap(({ words }) => words),
   );
   const verb = split && verbs.find(({ words }) => words.includes(split.verb));
-  const found = useFoundObjects({ text: split?.rest ?? text.trim(), types: verb?.types });
+  const query = { text: split?.rest ?? text.trim(), types: verb?.types };
+  const { output = NOTHING, error, key } = useCall("search", query).value;
+  const found = { ...output, error, isCurrent: key === JSON.stringify(query) };
   const objects = found.objects
     .filter(({ type }) => verb?.types.includes(type) ?? true)
     .map((object) => objectChoice(object, verb));

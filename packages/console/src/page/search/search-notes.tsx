@@ -1,7 +1,13 @@
 import { formatCount } from "@sagong/base";
 import type { JSX } from "preact";
+import type { SearchResult } from "../../protocol/search.ts";
 import { ErrorNote } from "../error-note.tsx";
-import type { FoundObjects } from "./use-found-objects.ts";
+
+export interface FoundObjects extends SearchResult {
+  /** False while the objects still belong to an earlier query. */
+  readonly isCurrent: boolean;
+  readonly error: string | undefined;
+}
 
 interface SearchNotesProps {
   readonly found: FoundObjects;

@@ -1,14 +1,13 @@
 /** The latest changes in a range of the store, as they happen. */
-import { useSignal } from "@preact/signals";
+import { formatCount } from "@sagong/base";
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
-import type { KeyEvent, KeyRange } from "../../protocol/store.ts";
-import { ErrorNote } from "../error-note.tsx";
+import type { KeyRange } from "../../protocol/store.ts";
 import { STORE, tableLink } from "../route.ts";
-import { openSubscription } from "../stream.ts";
+import { Loading } from "../ui/loading.tsx";
+import { pageAge } from "../use-data.ts";
 import { sizeText } from "./size-text.ts";
-
-const MAX_EVENTS = 200;
+import { useKeyChanges } from "./use-key-changes.ts";
 
 interface FollowedChangesProps {
   readonly range: KeyRange;
@@ -16,32 +15,20 @@ interface FollowedChangesProps {
 }
 
 export function FollowedChanges({ range, onChange }: FollowedChangesProps): JSX.Element {
-  /** Latest first. */
-  const events = useSignal<readonly KeyEvent[]>([]);
-  const count = useSignal(0);
-  const error = useSignal<unknown>(undefined);
-  useEffect(() => {
-    const part = openSubscription(
-      (id) => ({ kind: "keys", id, range }),
-      (update) => {
-        if (update.kind === "failed") error.value = update.message;
-        if (update.kind !== "keys") return;
-        events.value = [...update.events.toReversed(), ...events.value].slice(0, MAX_EVENTS);
-        count.value += update.events.length + update.omitted;
-        onChange();
-      },
-    );
-    return () => part.close();
-  }, []);
+  const { output, error } = useKeyChanges(range);
+  useEffect(onChange, [output?.revision]);
+  if (!output) return <Loading lines={1} error={error} />;
+  const { events, count, hasGap } = output;
   return (
     <div class="followed-keys">
-      <ErrorNote error={error.value} />
       <p role="status">
-        {count.value === 0 ? "Live: no change so far." : `Live: ${count.value} changes.`}
+        {pageAge.value.kind === "current" ? "Live" : "Interrupted"}:{" "}
+        {count === 0 ? "no change so far." : `${formatCount(count, "change")}.`}
+        {hasGap && " Some may be missing: the store was compacted during an interruption."}
       </p>
-      {count.value > 0 && (
+      {count > 0 && (
         <ul class="key-changes" tabIndex={0} aria-label="Changes, latest first">
-          {events.value.map(({ revision, key, what, sizeBytes }) => (
+          {events.map(({ revision, key, what, sizeBytes }) => (
             <li key={`${revision} ${key}`}>
               <span>{revision}</span> {what} <a href={tableLink(STORE, { key })}>{key}</a>{" "}
               {what !== "deleted" && <span>{sizeText(sizeBytes)}</span>}

@@ -8,6 +8,7 @@ import { ErrorNote } from "../error-note.tsx";
 import { STORE, tableLink } from "../route.ts";
 import { call } from "../session.ts";
 import { Button } from "../ui/button.tsx";
+import { useUnsavedText } from "../unsaved-text.ts";
 import { Confirmation } from "./confirmation.tsx";
 
 interface KeyEditorProps {
@@ -21,7 +22,9 @@ interface KeyEditorProps {
 export function KeyEditor(props: KeyEditorProps): JSX.Element {
   const { name, value, isUnlocked = false, onClose } = props;
   const key = useSignal(name);
-  const text = useSignal(value && "text" in value.content ? value.content.text : "");
+  const saved = useSignal(value && "text" in value.content ? value.content.text : "");
+  const text = useSignal(saved.peek());
+  useUnsavedText(text.value !== saved.value);
   const isAsking = useSignal(false);
   const error = useSignal<unknown>(undefined);
   const save = async (): Promise<void> => {
@@ -29,11 +32,16 @@ export function KeyEditor(props: KeyEditorProps): JSX.Element {
     try {
       const modRevision = value?.modRevision ?? 0;
       await call("changeKey", { key: key.value, modRevision, text: text.value, isUnlocked });
+      saved.value = text.value;
       if (value) onClose();
       else location.hash = tableLink(STORE, { key: key.value });
     } catch (reason) {
       error.value = reason;
     }
+  };
+  const cancel = (): void => {
+    text.value = saved.value;
+    onClose();
   };
   return (
     <form
@@ -67,7 +75,7 @@ export function KeyEditor(props: KeyEditorProps): JSX.Element {
         <Button type="submit" variant="primary">
           Save
         </Button>
-        <Button onClick={onClose}>Cancel</Button>
+        <Button onClick={cancel}>Cancel</Button>
       </div>
       {isAsking.value && (
         <Confirmation

@@ -6,7 +6,6 @@ import { useSignal } from "@preact/signals";
 import { Folder, KeyRound, Radio, Search, SearchX } from "lucide-preact";
 import type { JSX } from "preact";
 import type { KeyPage, KeyRow } from "../../protocol/store.ts";
-import { ErrorNote } from "../error-note.tsx";
 import { changeSettings, type Route, STORE, tableLink } from "../route.ts";
 import { Button, LinkButton } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -23,9 +22,7 @@ export function KeyList({ settings }: Pick<Route, "settings">): JSX.Element {
   const isFollowed = follow !== undefined;
   /** Incremented for each change in the watched range. */
   const version = useSignal(0);
-  const query = { from, to, next };
-  const input = JSON.stringify([query, version.value]);
-  const { output, error } = useCall("storeKeys", query, input).value;
+  const { output, error } = useCall("storeKeys", { from, to, next }, version.value).value;
   const followButton = (
     <Button
       isSmall
@@ -61,12 +58,11 @@ export function KeyList({ settings }: Pick<Route, "settings">): JSX.Element {
         <FollowedChanges
           key={JSON.stringify([from, to])}
           range={{ from, to }}
-          onChange={() => version.value++}
+          onChange={() => void version.value++}
         />
       )}
-      <ErrorNote error={error} />
       {to === undefined && from !== "" && <Breadcrumbs label="Folders" crumbs={keyPath(from)} />}
-      {!output && error === undefined && <Loading />}
+      {!output && <Loading error={error} />}
       {output && <Rows page={output} settings={settings} />}
     </Card>
   );

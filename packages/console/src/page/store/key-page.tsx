@@ -2,12 +2,10 @@
 import { useSignal } from "@preact/signals";
 import { Lock, LockOpen, Pencil, SearchX } from "lucide-preact";
 import type { JSX } from "preact";
-import { useEffect } from "preact/hooks";
+import { useRef } from "preact/hooks";
 import type { StoredValue, ValueContent } from "../../protocol/store.ts";
 import { indentJson } from "../../store/indent-json.ts";
-import { ErrorNote } from "../error-note.tsx";
 import { objectLink } from "../route.ts";
-import { openSubscription } from "../stream.ts";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { EmptyState } from "../ui/empty-state.tsx";
@@ -15,38 +13,32 @@ import { Facts } from "../ui/facts.tsx";
 import { Icon } from "../ui/icon.tsx";
 import { Loading } from "../ui/loading.tsx";
 import { PageHeader } from "../ui/page-header.tsx";
+import { unsavedEditors } from "../unsaved-text.ts";
 import { useCall } from "../use-call.ts";
 import { DeleteButton } from "./delete-button.tsx";
 import { KeyEditor } from "./key-editor.tsx";
 import { keyPath } from "./key-path.ts";
 import { sizeText } from "./size-text.ts";
+import { useKeyChanges } from "./use-key-changes.ts";
 
 export function KeyPage({ name }: { readonly name: string }): JSX.Element {
-  const version = useSignal(0);
-  const { output, error } = useCall("storeValue", { key: name }, version.value).value;
-  useEffect(() => {
-    const range = { from: name, to: `${name}\\x00` };
-    const part = openSubscription(
-      (id) => ({ kind: "keys", id, range }),
-      (update) => {
-        if (update.kind === "keys") version.value++;
-      },
-    );
-    return () => part.close();
-  }, []);
-  const value = output?.value;
+  const changes = useKeyChanges({ from: name, to: `${name}\\x00` });
+  const { output, error } = useCall("storeValue", { key: name }, changes.output?.revision).value;
+  // A deleted key stays for as long as its editor has typed text.
+  const shown = useRef<StoredValue | undefined>(undefined);
+  if (output?.value || unsavedEditors.value === 0) shown.current = output?.value;
+  const value = shown.current;
   return (
-    <>
+    <article class="page-body store">
       <PageHeader title={name} breadcrumbs={keyPath(name)} />
       <div class="page-content">
-        <ErrorNote error={error} />
-        {!output && error === undefined && <Loading />}
-        {output && !value && (
+        {!output && <Loading error={error} />}
+        {output && !output.value && (
           <EmptyState icon={SearchX} title="This key does not exist, or was deleted" />
         )}
         {value && <Value value={value} />}
       </div>
-    </>
+    </article>
   );
 }
 

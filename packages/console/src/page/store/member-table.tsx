@@ -1,7 +1,5 @@
 /** Table of the store's members: the leader, the lag of the other members, and alarms. */
 import type { JSX } from "preact";
-import { tick } from "../clock.ts";
-import { ErrorNote } from "../error-note.tsx";
 import { Card } from "../ui/card.tsx";
 import { Loading } from "../ui/loading.tsx";
 import { StateMark } from "../ui/state-mark.tsx";
@@ -9,14 +7,11 @@ import { useCall } from "../use-call.ts";
 import type { StoreMember } from "../../protocol/store.ts";
 import { sizeText } from "./size-text.ts";
 
-const REFRESH_MS = 3_000;
-
 export function MemberTable(): JSX.Element {
-  const { output, error } = useCall("storeMembers", {}, Math.floor(tick.value / REFRESH_MS)).value;
+  const { output, error } = useCall("storeMembers", {}).value;
   return (
     <Card title="Members" isFlush>
-      <ErrorNote error={error} />
-      {!output && error === undefined && <Loading />}
+      {!output && <Loading error={error} />}
       {output && (
         <table class="store-members">
           <thead>

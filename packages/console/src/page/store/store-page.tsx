@@ -4,47 +4,38 @@
  */
 import { Database, Plus } from "lucide-preact";
 import type { JSX } from "preact";
-import { past } from "../past.ts";
 import { type Route, STORE, tableLink } from "../route.ts";
 import { LinkButton } from "../ui/button.tsx";
 import { PageHeader } from "../ui/page-header.tsx";
 import { KeyEditor } from "./key-editor.tsx";
 import { KeyList } from "./key-list.tsx";
-import { KeyPage } from "./key-page.tsx";
 import { keyPath } from "./key-path.ts";
 import { MemberTable } from "./member-table.tsx";
 
 export function StorePage({ settings }: Pick<Route, "settings">): JSX.Element {
-  const { key, create, from = "/" } = settings;
+  const { from = "/" } = settings;
   return (
     <article class="page-body store">
-      {past.value && (
-        <p class="store-note" role="status">
-          The store is shown as it is now.
-        </p>
-      )}
-      {key !== undefined ? (
-        <KeyPage key={key} name={key} />
-      ) : create !== undefined ? (
-        <>
-          <PageHeader title="New key" breadcrumbs={keyPath("")} />
-          <div class="page-content">
-            <KeyEditor name={create} onClose={() => (location.hash = tableLink(STORE))} />
-          </div>
-        </>
-      ) : (
-        <>
-          <PageHeader title="Store" icon={Database}>
-            <LinkButton variant="primary" icon={Plus} href={tableLink(STORE, { create: from })}>
-              New key
-            </LinkButton>
-          </PageHeader>
-          <div class="page-content">
-            <MemberTable />
-            <KeyList settings={settings} />
-          </div>
-        </>
-      )}
+      <PageHeader title="Store" icon={Database}>
+        <LinkButton variant="primary" icon={Plus} href={tableLink(STORE, { create: from })}>
+          New key
+        </LinkButton>
+      </PageHeader>
+      <div class="page-content">
+        <MemberTable />
+        <KeyList settings={settings} />
+      </div>
+    </article>
+  );
+}
+
+export function NewKeyPage({ name }: { readonly name: string }): JSX.Element {
+  return (
+    <article class="page-body store">
+      <PageHeader title="New key" breadcrumbs={keyPath("")} />
+      <div class="page-content">
+        <KeyEditor name={name} onClose={() => (location.hash = tableLink(STORE))} />
+      </div>
     </article>
   );
 }

@@ -37,13 +37,13 @@ export function EventsPage(props: TablePageProps): JSX.Element {
   };
   useLayoutEffect(() => show(0), [JSON.stringify(query)]);
   const table = useTable({ ...query, sort, isGrouped: true, first: first.value, count: PAGE_ROWS });
-  const content = table.content.value;
+  const content = table.output;
   const { rows = [], columns = [], matching = 0 } = content ?? {};
   const names = columns.map(({ name }) => name);
   return (
     <section class="table-page" aria-labelledby="title">
       <TableHeader {...props} content={content} isEvents />
-      <ErrorNote error={table.failure.value} />
+      <ErrorNote error={table.error} />
       <div class="table event-table" ref={frame}>
         <table hidden={matching === 0}>
           <thead>
@@ -64,9 +64,7 @@ export function EventsPage(props: TablePageProps): JSX.Element {
             ))}
           </tbody>
         </table>
-        {matching === 0 && table.failure.value === undefined && (
-          <NoRows {...props} content={content} />
-        )}
+        {matching === 0 && table.error === undefined && <NoRows {...props} content={content} />}
         {(matching > PAGE_ROWS || first.value > 0) && (
           <div class="button-row pages">
             <Button disabled={first.value === 0} onClick={() => show(first.value - PAGE_ROWS)}>

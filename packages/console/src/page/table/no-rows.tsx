@@ -1,5 +1,5 @@
 /** Takes the place of a table's rows while there are none, and says what to do. */
-import { CircleCheck, SearchX, Unplug } from "lucide-preact";
+import { CircleCheck, SearchX } from "lucide-preact";
 import type { JSX } from "preact";
 import { CREATE_ACTION } from "../actions/actions.ts";
 import { startAction } from "../actions/start-action.tsx";
@@ -43,7 +43,7 @@ export function NoRows(
 ): JSX.Element {
   const { type, title, isNamespaced, content } = props;
   const { search, namespace } = queryOf(props);
-  if (!content || content.state.kind === "loading") return <Loading lines={8} />;
+  if (!content || content.isLoading) return <Loading lines={8} />;
   const things = /^.[A-Z]/.test(title) ? title : title.toLowerCase();
   if (content.total > 0) {
     const showAll = (
@@ -59,14 +59,6 @@ export function NoRows(
       >
         The filter looks at names, namespaces and all other cells. For a label, type{" "}
         <code>app=web</code>.
-      </EmptyState>
-    );
-  }
-  if (content.state.kind === "broken") {
-    return (
-      <EmptyState icon={Unplug} title={`Cannot list the ${things}`}>
-        The console keeps trying.
-        {isNamespaced && " If you may see only some namespaces, type one above."}
       </EmptyState>
     );
   }

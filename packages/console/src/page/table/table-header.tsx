@@ -4,9 +4,8 @@ import type { JSX } from "preact";
 import type { TableQuery } from "../../protocol/table.ts";
 import { CREATE_ACTION } from "../actions/actions.ts";
 import { startAction } from "../actions/start-action.tsx";
-import { nowMs, past } from "../past.ts";
+import { past } from "../past.ts";
 import { changeSettings, type Route } from "../route.ts";
-import { connectionState } from "../stream.ts";
 import { Button } from "../ui/button.tsx";
 import { Icon } from "../ui/icon.tsx";
 import { kindIcon } from "../ui/kind-icon.ts";
@@ -88,21 +87,13 @@ function CreateButton(): JSX.Element | null {
 }
 
 /** Number of objects, and whether they are up to date. */
-function Freshness({ state, total, matching }: TableContent): JSX.Element {
-  const seconds = (sinceMs: number): number =>
-    Math.max(0, Math.round((nowMs.value - sinceMs) / 1_000));
-  const isLost = connectionState.value === "lost";
+function Freshness({ isLoading, total, matching }: TableContent): JSX.Element {
+  const state = isLoading ? "loading…" : past.value ? undefined : "live";
   return (
-    <p role="status" class={`freshness ${isLost ? "" : `${state.kind}-rows`}`}>
+    <p role="status" class={`freshness ${state === "live" ? "live-rows" : ""}`}>
       <span class="badge">{matching === total ? total : `${matching} of ${total}`}</span>
-      {state.kind !== "past" && <span class="hidden">, </span>}
-      {state.kind === "loading" && <span>loading…</span>}
-      {state.kind === "live" && <span>{isLost ? "out of date" : "live"}</span>}
-      {state.kind === "broken" && (
-        <span>
-          no changes for {seconds(state.sinceMs)} s: {state.message}
-        </span>
-      )}
+      {state && <span class="hidden">, </span>}
+      {state && <span>{state}</span>}
     </p>
   );
 }

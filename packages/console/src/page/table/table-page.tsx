@@ -15,18 +15,20 @@ export function TablePage(props: TablePageProps): JSX.Element {
   const query = queryOf(props);
   const { type, namespace, search, sort, isTroubleOnly } = query;
   const range = useSignal({ first: 0, count: FIRST_ROWS });
-  const { content, failure } = useTable({ ...query, ...range.value });
+  const { output: value, error } = useTable({ ...query, ...range.value });
   const load = (first: number, count: number): void => {
     const { value } = range;
     if (first !== value.first || count !== value.count) range.value = { first, count };
   };
-  const { value } = content;
   const selection = useSelection(type, value, JSON.stringify([namespace, search, isTroubleOnly]));
   const noRows = <NoRows {...props} content={value} />;
   return (
     <section class="table-page" aria-labelledby="title">
       <TableHeader {...props} content={value} />
-      <ErrorNote error={failure.value} />
+      <ErrorNote error={error} />
+      {error?.includes("forbidden") && props.isNamespaced && (
+        <p class="filters dim">If you may see only some namespaces, type one above.</p>
+      )}
       <SelectionBar type={type} selection={selection} />
       {value ? (
         <ObjectTable
@@ -41,7 +43,7 @@ export function TablePage(props: TablePageProps): JSX.Element {
           {noRows}
         </ObjectTable>
       ) : (
-        failure.value === undefined && noRows
+        error === undefined && noRows
       )}
     </section>
   );

@@ -6,7 +6,7 @@ import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { ObjectLocation } from "../../protocol/objects.ts";
-import type { ShellUpdate } from "../../protocol/terminal.ts";
+import type { ShellPosition, ShellUpdate } from "../../protocol/terminal.ts";
 import { ErrorNote } from "../error-note.tsx";
 import { type SubscriptionHandle, openSubscription } from "../stream.ts";
 import type { ShellTab } from "./open-shells.ts";
@@ -76,6 +76,8 @@ class ShellConnection {
   #inputs: ShellInput[] = [];
   /** Input waits until the shell can be resumed. Otherwise a second shell could run it again. */
   #isStarted = false;
+  /** After an interruption, the shell goes on from here. */
+  #position: ShellPosition | undefined;
 
   constructor({ place, container }: ShellTab, terminal: PodTerminal) {
     this.#terminal = terminal;
@@ -94,7 +96,7 @@ class ShellConnection {
 
   resize(columns: number, rows: number): void {
     this.#size = [columns, rows];
-    if (!this.#next) this.#part.sendOnce((id) => ({ kind: "size", id, columns, rows }));
+    if (!this.#next) this.#part.sendOnce({ kind: "size", columns, rows });
   }
 
   close(): void {
@@ -106,8 +108,9 @@ class ShellConnection {
     const container = this.#container;
     this.#isStarted = false;
     this.#inputs = [];
+    this.#position = undefined;
     return openSubscription(
-      (id) => ({ kind: "terminal", id, place, container }),
+      () => ({ kind: "terminal", place, container, resumed: this.#position }),
       (update) => {
         if (update.kind === "terminal") this.#take(update.update, place);
       },
@@ -121,20 +124,12 @@ class ShellConnection {
   }
 
   #sendInput(input: ShellInput): void {
-    this.#part.sendOnce((id) => ({ kind: "input", id, ...input }));
+    this.#part.sendOnce({ kind: "input", ...input });
   }
 
   #take(update: ShellUpdate, place: ObjectLocation): void {
     if (update.kind === "ended") return this.#end(update.message, update.next);
-    const container = this.#container;
-    // After an interruption, the shell goes on from here.
-    this.#part.repeat((id) => ({
-      kind: "terminal",
-      id,
-      place,
-      container,
-      resumed: update.position,
-    }));
+    this.#position = update.position;
     if (update.kind === "output") return this.#terminal.write(update.text);
     const missing = this.#inputs.filter(({ index }) => index >= update.inputs);
     if (missing[0] && missing[0].index > update.inputs)

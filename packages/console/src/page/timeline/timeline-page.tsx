@@ -5,7 +5,6 @@ import type { JSX } from "preact";
 import type { Timeline } from "../../protocol/timeline.ts";
 import { latestIncident } from "../../timeline/latest-incident.ts";
 import { fitToData, keepWithin, rowsInView, type TimeView } from "../../timeline/time-view.ts";
-import { ErrorNote } from "../error-note.tsx";
 import { hasHistory } from "../frame-data.ts";
 import { past } from "../past.ts";
 import { changeSettings, type Route } from "../route.ts";
@@ -15,10 +14,10 @@ import { Card } from "../ui/card.tsx";
 import { EmptyState } from "../ui/empty-state.tsx";
 import { Loading } from "../ui/loading.tsx";
 import { PageHeader } from "../ui/page-header.tsx";
+import { useCall } from "../use-call.ts";
 import { Lanes } from "./lanes.tsx";
 import { Legend } from "./legend.tsx";
 import { type IncidentStart, UndoSinceDialog } from "./undo-since-dialog.tsx";
-import { useTimeline } from "./use-timeline.ts";
 import { ZoomControls } from "./zoom-controls.tsx";
 
 const PERIODS = [
@@ -31,7 +30,10 @@ const MAX_HOURS = 24;
 
 export function TimelinePage({ settings }: Pick<Route, "settings">): JSX.Element {
   const { namespace, hours = "" } = settings;
-  const { timeline, error, refresh } = useTimeline(namespace, Number(hours) || MAX_HOURS);
+  const undos = useSignal(0);
+  const query = { namespace, hours: Number(hours) || MAX_HOURS };
+  const { output: timeline, error } = useCall("timeline", query, undos.value).value;
+  const refresh = (): void => void undos.value++;
   const incident = useSignal<IncidentStart | undefined>(undefined);
   const zoomed = timeline && zoomedView(timeline, settings);
   const view = timeline && (zoomed ?? (hours === "" ? fitToData(timeline) : timeline));
@@ -55,8 +57,7 @@ export function TimelinePage({ settings }: Pick<Route, "settings">): JSX.Element
         )}
       </PageHeader>
       <div class="page-content">
-        <ErrorNote error={error} />
-        {!timeline && !error && <Loading lines={6} />}
+        {!timeline && <Loading lines={6} error={error} />}
         {timeline && view && (
           <Chart
             {...{ timeline, view, namespace }}

@@ -31,7 +31,7 @@ export function TopologyCard({ place, version }: SectionProps): JSX.Element | nu
     narrow.addEventListener("change", follow);
     return () => narrow.removeEventListener("change", follow);
   }, []);
-  if (error !== undefined && !output) return <ErrorNote error={error} />;
+  if (error !== undefined) return <ErrorNote error={error} />;
   if (!output) return <div hidden aria-busy="true" />;
   if (output.boxes.length <= 1) return null;
   const toggle = (
@@ -46,7 +46,6 @@ export function TopologyCard({ place, version }: SectionProps): JSX.Element | nu
   );
   return (
     <Card title="Topology" actions={toggle} isFlush class="topology">
-      <ErrorNote error={error} />
       {isList.value ? (
         <Branches branches={topologyTree(output)} />
       ) : (
@@ -66,7 +65,7 @@ function LoadedGraph({ topology }: { readonly topology: Topology }): JSX.Element
     });
   }, []);
   if (graph.value) return <graph.value topology={topology} />;
-  return error === undefined ? <Loading /> : <ErrorNote error={error} />;
+  return <Loading error={error} />;
 }
 
 function Branches({ branches }: { readonly branches: readonly TopologyBranch[] }): JSX.Element {

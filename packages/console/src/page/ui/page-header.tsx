@@ -2,7 +2,9 @@
 import { ChevronRight, type LucideIcon } from "lucide-preact";
 import { type ComponentChildren, Fragment, type JSX } from "preact";
 import { useEffect } from "preact/hooks";
+import { pageAge } from "../use-data.ts";
 import { Icon } from "./icon.tsx";
+import { clockText } from "./time.tsx";
 
 export interface Breadcrumb {
   readonly title: string;
@@ -15,7 +17,7 @@ export interface PageHeaderProps {
   readonly icon?: LucideIcon | undefined;
   /** The pages above this one. */
   readonly breadcrumbs?: readonly Breadcrumb[] | undefined;
-  /** Shown right after the title: a state or a count. */
+  /** Shown right after the title: a state or a count. Old or missing data replaces it. */
   readonly status?: ComponentChildren;
   /** A line below the title. */
   readonly note?: ComponentChildren;
@@ -39,13 +41,20 @@ export function PageHeader(props: PageHeaderProps): JSX.Element {
         <div class="page-header-title">
           {icon && <Icon of={icon} size={20} />}
           <h1 id="title">{title}</h1>
-          {status}
+          <Headline>{status}</Headline>
         </div>
         {note !== undefined && <div class="page-header-note">{note}</div>}
       </div>
       {children !== undefined && <div class="button-row">{children}</div>}
     </div>
   );
+}
+
+function Headline({ children }: { readonly children: ComponentChildren }): JSX.Element {
+  const age = pageAge.value;
+  if (!("reason" in age)) return <>{children}</>;
+  const text = age.kind === "old" ? `Old since ${clockText(age.sinceMs)}` : "Unknown";
+  return <span class="badge">{text}</span>;
 }
 
 interface BreadcrumbsProps {

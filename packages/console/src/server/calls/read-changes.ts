@@ -12,7 +12,7 @@ const MAX_CHANGES = 500;
 /** Lists an object's changes, latest first. On Sagong's API server, this also works for deleted objects. */
 export async function readChanges(
   place: ObjectLocation,
-  cluster: ClusterAccess,
+  { session, present: cluster }: ClusterAccess,
 ): Promise<readonly ChangeMark[]> {
   const { resource, key } = await cluster.locate(place);
   if (await cluster.isForeign()) {
@@ -20,10 +20,11 @@ export async function readChanges(
     const query = { namespace: key.namespace, object, limit: MAX_CHANGES };
     return (await readLatestChanges(cluster.session, query))?.map(tracedMark) ?? [];
   }
-  const { calls, clock } = cluster.session;
+  const { calls } = cluster.session;
+  const until = session.calls.pastRevision;
   try {
-    const history = await historyOf(calls, resource, key, { limit: MAX_CHANGES });
-    return marksOf(history, resource, { toMs: clock.wallMs() }).toReversed();
+    const history = await historyOf(calls, resource, key, { limit: MAX_CHANGES, until });
+    return marksOf(history, resource, { toMs: session.clock.wallMs() }).toReversed();
   } catch (error) {
     if (error instanceof ObjectError) return [];
     throw error;

@@ -103,7 +103,7 @@ async function readRows(
   const { source, release } = cluster.tables.acquire({ resource, namespace });
   try {
     await source.waitUntilLoaded();
-    if (source.state.kind === "broken") return undefined;
+    if (source.failure) return undefined;
     const columns = source.columns.map(({ name }) => name);
     const [status, node] = [columns.indexOf("Status"), columns.indexOf("Node")];
     const [type, { kind }] = [qualifiedResource(resource), resource];

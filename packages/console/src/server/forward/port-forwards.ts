@@ -31,14 +31,16 @@ export class PortForwards {
   /** Resolves with the URL of the port on this machine. */
   async open(choice: PortSelection, cluster: ClusterAccess): Promise<string> {
     const known = this.#forwards.get(nameOf(choice));
-    if (known) return known.address;
+    if (known) return known.started;
     if (this.#forwards.size >= MAX_FORWARDS) {
       throw new ObjectError(`expected at most ${MAX_FORWARDS} open ports: close others first`);
     }
     const forward = new PortForward(choice, cluster);
-    await forward.start();
-    this.#forwards.set(nameOf(choice), forward);
-    return forward.address;
+    this.#forwards.set(nameOf(choice), forward); // At once, so that a second click gets the same one.
+    return forward.started.catch((error: unknown) => {
+      this.stop(choice);
+      throw error;
+    });
   }
 
   stop(choice: PortSelection): void {
@@ -68,7 +70,9 @@ class PortForward {
   readonly #connections = new Set<CheckedConnection>();
   /** The pod that has answered last. */
   #target: Promise<ForwardTarget> | undefined;
-  address = "";
+  /** Resolves with the address. Rejects if there is no pod. */
+  readonly started: Promise<string>;
+  address: string | undefined;
 
   constructor(choice: PortSelection, cluster: ClusterAccess) {
     this.choice = choice;
@@ -76,10 +80,10 @@ class PortForward {
     this.#server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
       void this.#accept(socket);
     });
+    this.started = this.#start();
   }
 
-  /** Rejects if there is no pod. */
-  async start(): Promise<void> {
+  async #start(): Promise<string> {
     const { port } = await this.#refreshTarget();
     this.#server.listen({ host: HOST, port: 0 });
     await once(this.#server, "listening");
@@ -88,10 +92,11 @@ class PortForward {
     const scheme = [port, this.choice.port].some(isForTls) ? "https" : "http";
     // Use a different site than the console's 127.0.0.1, so that browsers use separate processes.
     this.address = `${scheme}://localhost:${own}/`;
+    return this.address;
   }
 
   close(): void {
-    this.#server.close();
+    this.started.then(() => this.#server.close()).catch(() => {}); // Then it has never listened.
     for (const connection of this.#connections) connection.destroy();
     this.#target?.then(({ ports }) => ports.close()).catch(() => {}); // Then there is nothing to close.
   }

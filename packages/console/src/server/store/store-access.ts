@@ -5,6 +5,7 @@
  */
 import type { Clock } from "@sagong/base";
 import { ObjectError } from "@sagong/client/objects";
+import { ConnectionError } from "@sagong/client/rest";
 import { createEtcdClient, type EtcdClient, type EtcdClientOptions } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
 
@@ -27,6 +28,10 @@ export class StoreAccess {
     this.#clock = clock;
   }
 
+  get isGiven(): boolean {
+    return !("missing" in this.#choice);
+  }
+
   /** Throws `ObjectError` if there is no access to a store. */
   get connection(): StoreConnection {
     if ("missing" in this.#choice) throw new ObjectError(this.#choice.missing);
@@ -45,32 +50,44 @@ export class StoreAccess {
     );
   }
 
-  /** Runs a request. Rejects with an `ObjectError` that suggests a fix. */
+  /** Runs a request. Rejects with a `ConnectionError`, or with an `ObjectError` that suggests a fix. */
   async request<T>(send: (client: EtcdClient) => Promise<T>): Promise<T> {
     try {
       return await send(this.client);
     } catch (error) {
-      throw error instanceof RpcError ? new ObjectError(this.#reasonOf(error)) : error;
+      throw error instanceof RpcError ? this.#explain(error) : error;
     }
+  }
+
+  /** Rejects unless a majority of the members confirms a read. A refusal is an answer too. */
+  async checkQuorum(signal: AbortSignal): Promise<void> {
+    const read = { key: Uint8Array.of(0), countOnly: true };
+    await this.request((client) => client.range(read, { signal })).catch((error: unknown) => {
+      if (signal.aborted || !(error instanceof ObjectError)) throw error;
+    });
   }
 
   async close(): Promise<void> {
     await Promise.all([...this.#clients.values()].map((client) => client.close()));
   }
 
-  #reasonOf({ code, message }: RpcError): string {
+  #explain({ code, message }: RpcError): Error {
     const { endpoints, tls, user } = this.connection;
     switch (code) {
       case StatusCode.unavailable:
       case StatusCode.deadlineExceeded:
-        return `the store at ${endpoints.join(", ")} does not answer: ${message}`;
+        return new ConnectionError(
+          `the store at ${endpoints.join(", ")} does not answer: ${message}`,
+        );
       case StatusCode.permissionDenied:
       case StatusCode.unauthenticated:
       case StatusCode.invalidArgument:
-        if (user ?? tls?.cert) return message;
-        return `${message}: to show what needs a user or a certificate, start \`sagong console\` with --user, or with --cert and --key`;
+        if (user ?? tls?.cert) return new ObjectError(message);
+        return new ObjectError(
+          `${message}: to show what needs a user or a certificate, start \`sagong console\` with --user, or with --cert and --key`,
+        );
       default:
-        return message;
+        return new ObjectError(message);
     }
   }
 }

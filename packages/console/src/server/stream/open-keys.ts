@@ -1,6 +1,6 @@
-/** Sends a page all future changes to the key range that it follows. */
+/** Sends a page the changes to the key range that it follows. */
 import { sleep } from "@sagong/base";
-import { type Event, EventType } from "@sagong/kv/client";
+import { CompactedError, type Event, EventType } from "@sagong/kv/client";
 import type { KeyEvent, KeyRange } from "../../protocol/store.ts";
 import { keyText } from "../../store/key-text.ts";
 import { rangeBytes } from "../store/list-keys.ts";
@@ -11,10 +11,24 @@ const PAUSE_MS = 200;
 /** Maximum number of changes in one update. Pages show the latest. */
 const MAX_EVENTS = 100;
 
+interface KeysRequest {
+  readonly id: number;
+  readonly range: KeyRange;
+  readonly after?: number | undefined;
+}
+
 export async function followKeys(
-  { id, range }: { readonly id: number; readonly range: KeyRange },
-  { cluster, send, signal }: FollowOptions,
+  { id, range, after }: KeysRequest,
+  options: FollowOptions,
 ): Promise<void> {
+  const { cluster, send, signal } = options;
+  const bytes = rangeBytes(range);
+  const { header } = await cluster.store.request((client) =>
+    client.range({ key: bytes.key, countOnly: true }, { signal }),
+  );
+  // A restored store may be behind the page.
+  let revision = Math.min(after ?? Infinity, header?.revision ?? 0);
+  await send({ kind: "keys", id, events: [], omitted: 0, revision });
   /** Changes that wait for the next update. */
   const waiting: KeyEvent[] = [];
   let omitted = 0;
@@ -23,16 +37,24 @@ export async function followKeys(
     isSending = true;
     while (waiting.length > 0 && !signal.aborted) {
       await sleep(cluster.clock, PAUSE_MS, signal);
-      const update = { events: waiting.splice(0), omitted };
+      const update = { events: waiting.splice(0), omitted, revision };
       omitted = 0;
       await send({ kind: "keys", id, ...update });
     }
     isSending = false;
   };
-  for await (const { events } of cluster.store.client.watch({ ...rangeBytes(range), signal })) {
-    for (const event of events) waiting.push(keyEvent(event));
-    omitted += waiting.splice(0, waiting.length - MAX_EVENTS).length;
-    if (!isSending) void sendWaiting();
+  const watch = cluster.store.client.watch({ ...bytes, startRevision: revision + 1, signal });
+  try {
+    for await (const batch of watch) {
+      for (const event of batch.events) waiting.push(keyEvent(event));
+      omitted += waiting.splice(0, waiting.length - MAX_EVENTS).length;
+      revision = batch.revision;
+      if (!isSending) void sendWaiting();
+    }
+  } catch (error) {
+    if (!(error instanceof CompactedError)) throw error;
+    await send({ kind: "keys", id, events: [], omitted: 0, revision, hasGap: true });
+    await followKeys({ id, range }, options);
   }
 }
 

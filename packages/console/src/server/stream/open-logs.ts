@@ -4,9 +4,10 @@
  * deleted pod and for a past moment, the lines are sent once. An object without pods begins with the
  * lines of its last deleted pod.
  */
+import { stripVTControlCharacters } from "node:util";
 import { ifFound, isApiError, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { delay } from "@sagong/base";
+import { delay, errorText } from "@sagong/base";
 import {
   type ApiCalls,
   findDeletedPod,
@@ -15,21 +16,24 @@ import {
 } from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
 import { type ContainerRun, containerRuns } from "../../logs/container-runs.ts";
-import type { LogEnd, LogLine } from "../../protocol/logs.ts";
+import { MAX_LINES } from "../../logs/log-buffer.ts";
+import type { LogEnd, LogLine, LogPositions } from "../../protocol/logs.ts";
 import type { ObjectLocation } from "../../protocol/objects.ts";
 import { findPods } from "../find-pods.ts";
 import type { FollowOptions } from "./part-options.ts";
 
 interface LogsRequest {
   readonly id: number;
-  readonly at?: number | undefined;
   readonly place: ObjectLocation;
+  readonly after?: LogPositions;
 }
 
 interface LogReader {
   readonly calls: ApiCalls;
   readonly namespace: string | undefined;
   readonly signal: AbortSignal;
+  /** The latest line of each container. An interrupted log continues after it. */
+  readonly after: Record<string, string>;
   readonly add: (line: LogLine) => Promise<void>;
 }
 
@@ -46,25 +50,33 @@ const MAX_RUNS = 200;
 const MAX_PAST_RUNS = 20;
 
 export async function followLogs(request: LogsRequest, options: FollowOptions): Promise<void> {
-  const { id, at, place } = request;
-  const { send, signal, fail } = options;
-  const cluster = await options.cluster.at(at);
+  const { id, place, after } = request;
+  const { cluster, send, signal } = options;
   const { session } = cluster;
   const { add, flush } = createLineQueue(id, options);
-  const reader = { calls: session.calls, namespace: place.namespace, signal, add };
-  const end = async (why: LogEnd): Promise<void> => {
+  const reader = {
+    calls: session.calls,
+    namespace: place.namespace,
+    signal,
+    after: { ...after },
+    add,
+  };
+  const end = async (why: LogEnd, missing: readonly string[]): Promise<void> => {
     await flush();
-    await send({ kind: "logs", id, lines: [], end: why });
+    await send({ kind: "logs", id, lines: [], end: why, missing });
   };
   if (cluster.isPast) {
     const { pods } = await findPods(place, cluster);
-    return end({ reason: "past", missing: await readPastRuns(pods, reader) });
+    return end("past", await readPastRuns(pods, reader));
   }
   /** Keys of the runs whose logs were opened. */
   const opened = new Set<string>();
+  /** A log that fails is opened again in the next round. The others go on. */
+  const failures: string[] = [];
   for (let round = 0; !signal.aborted; round++) {
     const found = await ifFound(findPods(place, cluster));
     if (!found) break;
+    await send({ kind: "logs", id, lines: [], missing: failures.splice(0) });
     if (round === 0 && found.pods.length === 0) {
       const [deleted] = await findDeletedPodsOf(session, found.object);
       if (deleted) await readPastRuns([deleted.last.pod], { ...reader, calls: deleted.last.calls });
@@ -72,7 +84,10 @@ export async function followLogs(request: LogsRequest, options: FollowOptions): 
     for (const run of found.pods.flatMap(containerRuns)) {
       if (opened.has(run.key) || opened.size >= MAX_RUNS) continue;
       opened.add(run.key);
-      readLog(run, reader).catch(fail);
+      readLog(run, reader).catch((error: unknown) => {
+        opened.delete(run.key);
+        failures.push(`${run.pod}/${run.container}: ${errorText(error)}`);
+      });
     }
     await delay(session.clock, SEARCH_MS, signal);
   }
@@ -81,7 +96,7 @@ export async function followLogs(request: LogsRequest, options: FollowOptions): 
   const isUnread = place.type === "pods" && opened.size === 0;
   const { last } = (isUnread ? await findDeletedPod(session, key) : undefined) ?? {};
   const missing = last ? await readPastRuns([last.pod], { ...reader, calls: last.calls }) : [];
-  return end({ reason: "deleted", missing });
+  return end("deleted", missing);
 }
 
 /** Collects lines, and sends them to the page in batches. */
@@ -124,19 +139,25 @@ async function readPastRuns(pods: readonly Pod[], reader: LogReader): Promise<re
 /** Resolves with the server's message if the log is gone. */
 async function readLog(
   { pod, container, isPrevious }: ContainerRun,
-  { calls, namespace, signal, add }: LogReader,
+  { calls, namespace, signal, after, add }: LogReader,
 ): Promise<string | undefined> {
+  const name = `${pod}/${container}`;
+  const known = after[name];
   const query = queryText({
     container,
     timestamps: true,
-    tailLines: TAIL_LINES,
+    tailLines: known === undefined ? TAIL_LINES : MAX_LINES,
+    sinceTime: known?.replace(/\.\d+/, ""),
     ...(isPrevious ? { previous: true } : { follow: true }),
   });
   const path = resourcePath(PODS, { namespace, name: pod, subresource: "log" });
   try {
     for await (const line of splitLines(await calls.stream(`${path}${query}`, signal))) {
       const end = line.indexOf(" ");
-      await add({ time: line.slice(0, end), pod, container, text: line.slice(end + 1) });
+      const time = line.slice(0, end);
+      if (known !== undefined && time <= known) continue;
+      if (!isPrevious) after[name] = time;
+      await add({ time, pod, container, text: stripVTControlCharacters(line.slice(end + 1)) });
     }
     return undefined;
   } catch (error) {

@@ -24,16 +24,15 @@ const PAUSE_MS = 500;
 
 interface ObjectRequest {
   readonly id: number;
-  readonly at?: number | undefined;
   readonly place: ObjectLocation;
   readonly revealsSecrets?: boolean;
 }
 
 export async function followShownObject(
-  { id, at, place, revealsSecrets }: ObjectRequest,
+  { id, place, revealsSecrets }: ObjectRequest,
   { cluster, send, signal }: FollowOptions,
 ): Promise<void> {
-  const { session, isPast } = await cluster.at(at);
+  const { session, isPast } = cluster;
   const { resource, key } = await cluster.locate(place);
   const show = async (object: KubeObject | undefined): Promise<void> => {
     const shown = revealsSecrets ? object : hideSecretValues(object);

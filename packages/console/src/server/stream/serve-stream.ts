@@ -2,12 +2,15 @@
 import { decodeUtf8, errorText } from "@sagong/base";
 import { ObjectError } from "@sagong/client/objects";
 import type { AcceptedSocket } from "@sagong/client/streaming";
-import type { OpeningRequest, StreamRequest, StreamUpdate } from "../../protocol/stream.ts";
+import type { DataRequest, Pulse, StreamRequest, StreamUpdate } from "../../protocol/stream.ts";
+import { findCall } from "../calls.ts";
 import type { ClusterAccess } from "../cluster-access.ts";
+import { describeFailure } from "../describe-failure.ts";
+import type { SourceMonitor } from "../source-monitor.ts";
 import { followKeys } from "./open-keys.ts";
 import { followLogs } from "./open-logs.ts";
 import { followShownObject } from "./open-object.ts";
-import { OpenTable } from "./open-table.ts";
+import { followTable } from "./open-table.ts";
 import { OpenTerminal } from "./open-terminal.ts";
 import type { FollowOptions, PartOptions } from "./part-options.ts";
 
@@ -23,9 +26,14 @@ interface OpenPart {
 const MAX_PARTS = 100;
 
 /** Resolves when the page disconnects. */
-export async function serveStream(socket: AcceptedSocket, cluster: ClusterAccess): Promise<void> {
+export async function serveStream(
+  socket: AcceptedSocket,
+  cluster: ClusterAccess,
+  monitor: SourceMonitor,
+): Promise<void> {
   const parts = new Map<number, OpenPart>();
-  const send = (update: StreamUpdate): Promise<void> => socket.send(JSON.stringify(update));
+  const send = (update: StreamUpdate | Pulse): Promise<void> => socket.send(JSON.stringify(update));
+  const stopPulses = monitor.follow((outages) => void send({ kind: "pulse", outages }));
   const take = (request: StreamRequest): void => {
     const { id, kind } = request;
     const known = parts.get(id);
@@ -37,7 +45,11 @@ export async function serveStream(socket: AcceptedSocket, cluster: ClusterAccess
     } else if (kind === "input" || kind === "size") {
       throw new ObjectError(`there is no terminal ${id}`);
     } else if (parts.size < MAX_PARTS) {
-      parts.set(id, openPart(request, { cluster, send }));
+      const open = { cluster, send };
+      parts.set(
+        id,
+        kind === "terminal" ? new OpenTerminal(request, open) : openData(request, open),
+      );
     } else {
       throw new ObjectError(`expected at most ${MAX_PARTS} open parts`);
     }
@@ -50,6 +62,7 @@ export async function serveStream(socket: AcceptedSocket, cluster: ClusterAccess
   } catch (error) {
     refusal = errorText(error); // The page connects again. Its developer tools show the reason.
   } finally {
+    stopPulses();
     for (const part of parts.values()) {
       if (part.disconnect) part.disconnect();
       else part.close();
@@ -58,33 +71,45 @@ export async function serveStream(socket: AcceptedSocket, cluster: ClusterAccess
   }
 }
 
-function openPart(request: OpeningRequest, options: PartOptions): OpenPart {
-  switch (request.kind) {
-    case "table":
-      return new OpenTable(request, options);
-    case "object":
-      return openFixedPart(request, options, followShownObject);
-    case "logs":
-      return openFixedPart(request, options, followLogs);
-    case "keys":
-      return openFixedPart(request, options, followKeys);
-    case "terminal":
-      return new OpenTerminal(request, options);
-  }
-}
+type OpeningRequest = DataRequest & { readonly id: number; readonly at?: number | undefined };
 
-/** A part whose request cannot change. Another object or range needs a new part. */
-function openFixedPart<Request extends { readonly id: number }>(
-  request: Request,
-  options: PartOptions,
-  follow: (request: Request, options: FollowOptions) => Promise<void>,
-): OpenPart {
+function openData(request: OpeningRequest, { cluster, send }: PartOptions): OpenPart {
   const closing = new AbortController();
   const { signal } = closing;
   const fail = async (error: unknown): Promise<void> => {
-    if (!signal.aborted)
-      await options.send({ kind: "failed", id: request.id, message: errorText(error) });
+    const { status, message } = describeFailure(error);
+    const isRefusal = status < 500 && status !== 401 && status !== 429;
+    if (!signal.aborted) await send({ kind: "failed", id: request.id, message, isRefusal });
   };
-  follow(request, { ...options, signal, fail }).catch(fail);
-  return { change: () => {}, close: () => closing.abort(new Error("closed")) };
+  const latest: FollowOptions["latest"] = { request };
+  cluster
+    .at(request.at)
+    .then((then) => follow(request, { cluster: then, send, signal, fail, latest }))
+    .catch(fail);
+  return {
+    change: (next) => {
+      latest.request = next;
+      latest.onChange?.();
+    },
+    close: () => closing.abort(new Error("closed")),
+  };
+}
+
+async function follow(request: OpeningRequest, options: FollowOptions): Promise<void> {
+  switch (request.kind) {
+    case "call": {
+      const call = findCall(`/call/${request.name}`);
+      if (!call) throw new ObjectError(`there is no call ${request.name}`);
+      const output = await call(request.input, options.cluster, options.signal);
+      return options.send({ kind: "answer", id: request.id, output });
+    }
+    case "table":
+      return followTable(request, options);
+    case "object":
+      return followShownObject(request, options);
+    case "logs":
+      return followLogs(request, options);
+    case "keys":
+      return followKeys(request, options);
+  }
 }

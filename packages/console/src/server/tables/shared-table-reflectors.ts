@@ -36,6 +36,7 @@ export class SharedTableReflectors {
   } {
     const { resource, namespace } = options;
     const key = [resource.group, resource.version, resource.resource, namespace].join("/");
+    if (this.#sources.get(key)?.source.failure) this.#sources.delete(key);
     const shared = this.#sources.getOrInsertComputed(key, () => ({
       source: new TableReflector({ ...options, isPast: this.#isPast }, this.#session),
       users: 0,
@@ -44,11 +45,13 @@ export class SharedTableReflectors {
     shared.timer?.cancel();
     shared.users++;
     const close = (): void => {
-      this.#sources.delete(key);
+      if (this.#sources.get(key) === shared) this.#sources.delete(key);
       shared.source.close();
     };
     const release = (): void => {
-      if (--shared.users === 0) shared.timer = this.#clock.schedule(KEEP_MS, close);
+      if (--shared.users > 0) return;
+      if (shared.source.failure || this.#sources.get(key) !== shared) close();
+      else shared.timer = this.#clock.schedule(KEEP_MS, close);
     };
     return { source: shared.source, release };
   }

@@ -3,12 +3,14 @@
  * them in pages, and then watches them:
  *
  *   listing ──last page──▶ watching ──410 Expired──▶ listing
- *                             ▲───any other end: continue from the last version
+ *                             ▲───a regular end: continue from the last version
+ *
+ * An error ends the reflector. Its pages then ask for a new one.
  */
 import { isApiError } from "@sagong/api";
-import { Backoff, type BackoffPolicy, type Clock, errorText, sleep } from "@sagong/base";
+import { type Clock, sleep } from "@sagong/base";
 import type { ApiCalls, ServerResource, Table } from "@sagong/client/objects";
-import type { ColumnName, Health, SourceState } from "../../protocol/table.ts";
+import type { ColumnName, Health } from "../../protocol/table.ts";
 import { readRow } from "../../table/read-row.ts";
 import type { ViewedRow } from "../../table/table-view.ts";
 
@@ -26,7 +28,8 @@ export type RowListener = (key: string | undefined, now: ViewedRow | undefined) 
 /** Index of the column with the namespace, after the name. */
 const NAMESPACE_PLACE = 1;
 const NAMESPACE: ColumnName = { name: "Namespace", isExtra: false };
-const RETRY: BackoffPolicy = { firstMs: 500, maxMs: 10_000 };
+/** Pause between two watches, in case the server ends them at once. */
+const PAUSE_MS = 500;
 
 export class TableReflector {
   readonly #options: TableReflectorOptions;
@@ -38,7 +41,8 @@ export class TableReflector {
   /** The own states of the rows that show the verdict of `why` instead. */
   readonly #overruled = new Map<string, Health | undefined>();
   #columns: readonly ColumnName[] = [];
-  #state: SourceState = { kind: "loading" };
+  #isLoading = true;
+  #failure: unknown;
   #version: string | undefined;
 
   constructor(
@@ -66,13 +70,18 @@ export class TableReflector {
     return this.#columns;
   }
 
-  get state(): SourceState {
-    return this.#state;
+  get isLoading(): boolean {
+    return this.#isLoading;
+  }
+
+  /** The error that has ended the reflector. Undefined while it runs. */
+  get failure(): unknown {
+    return this.#failure;
   }
 
   /** Resolves when all objects are there, or if they cannot be read. */
   async waitUntilLoaded(): Promise<void> {
-    while (this.#state.kind === "loading") {
+    while (this.#isLoading) {
       await new Promise<void>((resolve) => {
         const stop = this.onChange((key) => {
           if (key !== undefined) return;
@@ -103,25 +112,24 @@ export class TableReflector {
   }
 
   close(): void {
-    this.#closing.abort(new Error("closed"));
+    this.#closing.abort(new Error("the list is read again"));
   }
 
-  /** Never rejects: errors are shown to the user, and the work is repeated. */
+  /** Never rejects. */
   async #run(): Promise<void> {
     const { signal } = this.#closing;
-    const backoff = new Backoff(RETRY);
-    while (!signal.aborted) {
+    for (;;) {
       try {
+        signal.throwIfAborted();
         if (this.#version === undefined) await this.#list();
         if (this.#options.isPast) return;
-        backoff.reset();
         await this.#watch();
       } catch (error) {
-        if (signal.aborted) return;
-        if (isApiError(error)) this.#version = undefined;
-        if (!isApiError(error, "Expired", "Gone")) this.#markBroken(errorText(error));
+        if (this.#options.isPast || !isApiError(error, "Expired", "Gone"))
+          return this.#settle(error);
+        this.#version = undefined;
       }
-      await sleep(this.#clock, backoff.nextMs(), signal);
+      await sleep(this.#clock, PAUSE_MS, signal);
     }
   }
 
@@ -141,7 +149,7 @@ export class TableReflector {
     }
     for (const key of this.#rows.keys()) if (!fresh.has(key)) this.#applyRowChange(key, undefined);
     this.#version = version;
-    this.#setState({ kind: this.#options.isPast ? "past" : "live" });
+    this.#settle(undefined);
   }
 
   async #watch(): Promise<void> {
@@ -153,7 +161,6 @@ export class TableReflector {
       includeObject: includeObjectOption(resource),
     };
     for await (const { type, object } of this.#calls.watchTables(resource, call)) {
-      if (this.#state.kind !== "live") this.#setState({ kind: "live" });
       this.#version = versionOf(object) ?? this.#version;
       if (type === "BOOKMARK") continue;
       for (const row of this.#readRows(object)) {
@@ -196,13 +203,9 @@ export class TableReflector {
     for (const listener of this.#listeners) listener(key, now);
   }
 
-  #markBroken(message: string): void {
-    const sinceMs = this.#state.kind === "broken" ? this.#state.sinceMs : this.#clock.wallMs();
-    this.#setState({ kind: "broken", message, sinceMs });
-  }
-
-  #setState(state: SourceState): void {
-    this.#state = state;
+  #settle(failure: unknown): void {
+    this.#isLoading = false;
+    this.#failure = failure;
     for (const listener of this.#listeners) listener(undefined, undefined);
   }
 }

@@ -113,7 +113,7 @@ export class TableSubscription {
       troubled: this.#view.troubled,
       first,
       rows: changes,
-      state: source.state,
+      isLoading: source.isLoading,
     };
   }
 }

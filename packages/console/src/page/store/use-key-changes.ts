@@ -1,0 +1,30 @@
+/** Follows a range of the store. After an interruption, it continues with the next change. */
+import type { KeyEvent, KeyRange } from "../../protocol/store.ts";
+import { type Data, useData } from "../use-data.ts";
+
+export interface KeyChanges {
+  /** Latest first. */
+  readonly events: readonly KeyEvent[];
+  readonly count: number;
+  readonly revision: number;
+  readonly hasGap: boolean | undefined;
+}
+
+const MAX_EVENTS = 200;
+
+export function useKeyChanges(range: KeyRange): Data<KeyChanges> {
+  return useData<KeyChanges>({
+    source: "store",
+    key: JSON.stringify(range),
+    request: (known) => ({ kind: "keys", range, after: known?.revision }),
+    take: (update, known) =>
+      update.kind === "keys"
+        ? {
+            events: [...update.events.toReversed(), ...(known?.events ?? [])].slice(0, MAX_EVENTS),
+            count: (known?.count ?? 0) + update.events.length + update.omitted,
+            revision: update.revision,
+            hasGap: update.hasGap ?? known?.hasGap,
+          }
+        : undefined,
+  }).value;
+}

@@ -1,0 +1,16 @@
+/** The age of the data on a page. Pure. */
+import type { Outage } from "./stream.ts";
+
+export type Age =
+  /** `past`: the data of a chosen moment, which offers no actions. */
+  | { readonly kind: "current" | "past" }
+  /** `old`: an earlier answer is shown. `unknown`: there is none. */
+  | ({ readonly kind: "old" | "unknown" } & Outage);
+
+const BEST_FIRST: readonly Age["kind"][] = ["current", "past", "old", "unknown"];
+
+/** Of two equal kinds, the one that began earlier is worse. */
+export function worseAge(a: Age, b: Age): Age {
+  if (a.kind !== b.kind) return BEST_FIRST.indexOf(a.kind) > BEST_FIRST.indexOf(b.kind) ? a : b;
+  return "sinceMs" in a && "sinceMs" in b && b.sinceMs < a.sinceMs ? b : a;
+}
