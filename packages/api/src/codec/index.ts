@@ -9,7 +9,6 @@ export {
 } from "./check-size.ts";
 export { decodeProtobuf, decodeProtobufBody } from "./decode-protobuf.ts";
 export { encodeMessage, envelopeHeader, fieldHeader, type ObjectType } from "./encode-protobuf.ts";
-export { withExactStrings } from "./exact-yaml-strings.ts";
 export { type FieldValidation, validateFields } from "./field-validation.ts";
 export {
   compareIntegers,
@@ -23,7 +22,7 @@ export { readJson, writeJson } from "./json.ts";
 export { JsonParser, JsonSyntaxError, type WholeFloats } from "./json-parser.ts";
 export { compactJson, escapeHtmlCharacters, prettyJson, sortFields } from "./json-text.ts";
 export { copyTree, equalTrees, fieldOf, type Tree } from "./json-tree.ts";
-export { KUBERNETES_YAML, parseKubernetesYaml, type YamlOptions } from "./kubernetes-yaml.ts";
+export { KUBERNETES_YAML, parseKubernetesYaml, withExactStrings } from "@sagong/base/yaml";
 export { layoutOf, type MessageLayout, shortName } from "./message-layout.ts";
 export { messageTypeOf } from "./message-type.ts";
 export { duplicateFields, parseJson } from "./parse-json.ts";

@@ -24,7 +24,7 @@ describe("composeYaml()", () => {
       expect(countPauses(make(100))).toBe(0);
       const text = make(2_500);
       expect(countPauses(text)).toBe(2);
-      expect(parseYaml(text).value).toEqual(parse(text, { ...KUBERNETES_YAML, uniqueKeys: false }));
+      expect(parseYaml(text).value).toEqual(parse(text, KUBERNETES_YAML));
     },
   );
 

@@ -60,7 +60,7 @@ class YamlChunker {
   /** Returns the first two documents, and records the first one's error. */
   compose(tokens: readonly CST.Token[], length?: number): readonly (Document.Parsed | undefined)[] {
     const keepSourceTokens = this.cutItems.size > 0;
-    const composer = new Composer({ ...KUBERNETES_YAML, uniqueKeys: false, keepSourceTokens });
+    const composer = new Composer({ ...KUBERNETES_YAML, keepSourceTokens });
     // The library creates an Error object for each mistake in the text, but only one is reported.
     // Building the stack traces would take most of the time.
     const { stackTraceLimit } = Error;

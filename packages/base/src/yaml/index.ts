@@ -1,6 +1,8 @@
+export { withExactStrings } from "./exact-yaml-strings.ts";
+export { KUBERNETES_YAML, parseKubernetesYaml } from "./kubernetes-yaml.ts";
 export {
+  parseYamlDocuments,
   parseYamlFile,
-  normalizeYamlText,
   withoutQuotedYaml,
-  findYamlProblem,
+  type YamlOptions,
 } from "./yaml-file.ts";

@@ -3,7 +3,9 @@ import {
   type Document,
   type DocumentOptions,
   isAlias,
+  isScalar,
   LineCounter,
+  parseAllDocuments,
   parseDocument,
   type ParseOptions,
   type SchemaOptions,
@@ -11,41 +13,63 @@ import {
 } from "yaml";
 import { suspiciousCharacterAtKey, suspiciousCharacterNear } from "./foreign-characters.ts";
 
-export interface YamlProblem {
+export type YamlOptions = ParseOptions & DocumentOptions & SchemaOptions;
+
+export interface YamlDocument {
+  readonly document: Document;
+  /** The line where the content begins. */
+  readonly line: number;
+  /** The first fault, such as `line 3, column 1: …`. */
+  readonly fault: string | undefined;
+}
+
+interface YamlProblem {
   /** Position in the text. */
   readonly at: number;
   readonly why: string;
 }
 
 /** Parses a file that has one document. Throws a `SyntaxError` with the line and column of a fault. */
-export function parseYamlFile(
-  written: string,
-  options: ParseOptions & DocumentOptions & SchemaOptions,
-): Document {
-  const text = normalizeYamlText(written);
-  const lineCounter = new LineCounter();
-  const document = parseDocument(text, {
-    ...options,
-    lineCounter,
-    prettyErrors: false,
-    logLevel: "error",
-  });
-  const fault = findYamlProblem(document, text);
-  if (!fault) return document;
-  const { line, col } = lineCounter.linePos(fault.at);
-  throw new SyntaxError(`line ${line}, column ${col}: ${fault.why}`);
+export function parseYamlFile(text: string, options: YamlOptions): Document {
+  const [first, ...others] = parseYamlDocuments(text, options);
+  // A last `---` begins a document without content.
+  const second = others.find(
+    ({ document: { contents } }) => !isScalar(contents) || contents.source,
+  );
+  if (first?.fault) throw new SyntaxError(first.fault);
+  if (second) throw new SyntaxError(`line ${second.line}: a second document begins, expected one`);
+  return first?.document ?? parseDocument(text, { ...options, logLevel: "error" });
 }
 
-/**
- * Normalizes details that YAML allows but the library does not support: a single carriage return as
- * newline, and a byte-order mark at the beginning of each document, as in concatenated files.
- */
-export function normalizeYamlText(text: string): string {
-  return text.replaceAll(/\r(?!\n)/g, "\n").replaceAll(/^\uFEFF/gm, "");
+/** `firstLine` is the number of the text's first line within its file. */
+export function parseYamlDocuments(
+  written: string,
+  options: YamlOptions,
+  firstLine = 1,
+): readonly YamlDocument[] {
+  // YAML allows a single carriage return as newline, and a byte-order mark before each document.
+  // The library does not.
+  const text = written.replaceAll(/\r(?!\n)/g, "\n").replaceAll(/^\uFEFF/gm, "");
+  const lineCounter = new LineCounter();
+  const documents = parseAllDocuments(text, {
+    ...options,
+    lineCounter,
+    strict: false, // Go's parsers need no space before a comment.
+    prettyErrors: false,
+    logLevel: "error", // Warnings would quote the text on standard error.
+  });
+  const lineOf = (at: number): number => lineCounter.linePos(at).line + firstLine - 1;
+  return Array.from(documents, (document) => {
+    const found = findYamlProblem(document, text);
+    const fault =
+      found &&
+      `line ${lineOf(found.at)}, column ${lineCounter.linePos(found.at).col}: ${found.why}`;
+    return { document, line: lineOf(document.contents?.range[0] ?? 0), fault };
+  });
 }
 
 /** The first fault of a document that was parsed from `text`. Undefined if it has none. */
-export function findYamlProblem(document: Document, text: string): YamlProblem | undefined {
+function findYamlProblem(document: Document, text: string): YamlProblem | undefined {
   const [error] = document.errors;
   if (!error)
     return (
@@ -54,11 +78,15 @@ export function findYamlProblem(document: Document, text: string): YamlProblem |
       findTagAlone(document)
     );
   const [at] = error.pos;
-  if (error.code === "MULTIPLE_DOCS") return { at, why: "a second document begins, expected one" };
-  const help = error.code === "TAB_AS_INDENT" ? ": write spaces" : "";
+  const help = HELP.find(([pattern]) => pattern.test(error.message))?.[1] ?? "";
   const why = `${withoutQuotedYaml(error.message).replaceAll(/\s+/g, " ")}${help}`;
   return suspiciousCharacterNear(text, at) ?? { at, why };
 }
+
+const HELP: readonly (readonly [message: RegExp, help: string])[] = [
+  [/^Tabs are not allowed/, ": write spaces"],
+  [/^Missing closing .quote/, ": close the text, and indent its further lines deeper than its key"],
+];
 
 /**
  * Removes quoted input from a message of the library. The quoted text may be a password that begins

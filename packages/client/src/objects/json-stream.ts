@@ -18,7 +18,7 @@ export function splitJsonStream(text: string): readonly TextPart[] {
   let [start, lines] = [0, 0];
   for (const end of objectEnds(text)) {
     const part = text.slice(start, end);
-    if (!isJson(part)) return whole;
+    if (!isJson(part.trim())) return whole;
     parts.push({ text: part, lines });
     lines += part.split("\n").length - 1;
     start = end;

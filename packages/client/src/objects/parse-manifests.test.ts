@@ -81,8 +81,13 @@ describe("parseManifests()", () => {
     expect(parseValidManifests(`${MAP}---\n\tx: 1\n`)).toHaveLength(1);
   });
 
-  it("rejects a duplicate key", () => {
-    expect(faults("a: 1\na: 2\n")[0]).toContain("line 2, column 1: Map keys must be unique");
+  it("takes the last value of a repeated key, as kubectl does", () => {
+    const [found] = parseValidManifests(`${MAP}data: {a: x}\ndata: {b: x, b: z}\n`);
+    expect(found?.object).toHaveProperty("data", { b: "z" });
+  });
+
+  it("reads a list whose template has produced no items", () => {
+    expect(parseManifests("apiVersion: v1\nkind: List\nitems:\n", "x")).toEqual([]);
   });
 
   it.each([
@@ -93,6 +98,7 @@ describe("parseManifests()", () => {
     ["include: [a.yaml]\n", "line 1: apiVersion not set"],
     ["kind: Pod\nservices: {}\n", "line 1: apiVersion not set"],
     ["apiVersion: 1\nkind: Pod\n", "line 1: apiVersion is 1, expected a string"],
+    [`${MAP}metadata: {annotations: [a]}\n`, "line 1: metadata.annotations is not a mapping"],
     ["apiVersion: v1\nkind: Pod\nmetadata: x\n", "line 1: metadata is not a mapping"],
     [
       "apiVersion: v1\nkind: Pod\nmetadata: {name: 1}\n",

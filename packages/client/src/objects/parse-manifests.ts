@@ -54,8 +54,8 @@ function flattenLists(value: unknown, place: DocumentLocation): readonly ParsedM
     }
   }
   if (typeof apiVersion !== "string" || typeof kind !== "string") return fault("no type");
-  if (kind.endsWith("List") && Array.isArray(items)) {
-    return items.flatMap((item: unknown, at) =>
+  if (kind.endsWith("List") && (items === null || Array.isArray(items))) {
+    return (items ?? []).flatMap((item: unknown, at) =>
       flattenLists(isRecord(item) ? withKind(item, { apiVersion, kind }) : item, {
         ...place,
         place: `${place.place}, items[${at}]`,
@@ -63,6 +63,8 @@ function flattenLists(value: unknown, place: DocumentLocation): readonly ParsedM
     );
   }
   if (!isRecord(metadata)) return fault("metadata is not a mapping");
+  if (!isRecord(metadata["annotations"] ?? {}))
+    return fault("metadata.annotations is not a mapping");
   for (const field of ["name", "namespace", "generateName"]) {
     const found = metadata[field];
     if (found !== undefined && found !== null && typeof found !== "string") {

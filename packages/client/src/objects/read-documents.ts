@@ -2,11 +2,11 @@
  * Reads the YAML documents of a file, including streams of JSON objects. Each document has its
  * position or an error. Pure.
  */
-import { isYamlTooDeep, type YamlOptions } from "@sagong/api/codec";
+import { isYamlTooDeep } from "@sagong/api/codec";
 import { errorText } from "@sagong/base";
-import { normalizeYamlText, findYamlProblem } from "@sagong/base/yaml";
-import { type Document, LineCounter, parseAllDocuments } from "yaml";
-import { splitJsonStream, type TextPart } from "./json-stream.ts";
+import { parseYamlDocuments, type YamlOptions } from "@sagong/base/yaml";
+import type { Document } from "yaml";
+import { splitJsonStream } from "./json-stream.ts";
 import { ObjectError } from "./object-error.ts";
 
 export interface DocumentLocation {
@@ -26,20 +26,14 @@ export function readDocuments(
 ): readonly (ParsedDocument | ObjectError)[] {
   if (isYamlTooDeep(text))
     return [new ObjectError(`cannot parse ${source}: it is nested too deep`)];
-  const documents = splitJsonStream(normalizeYamlText(text)).flatMap((part) =>
-    documentsOf(part, options),
+  const documents = splitJsonStream(text).flatMap((part) =>
+    parseYamlDocuments(part.text, options, part.lines + 1),
   );
-  return documents.map(({ document, lineOf, text: part }, at) => {
+  return documents.map(({ document, line, fault }, at) => {
     const place = documents.length > 1 ? `document ${at + 1}, ` : "";
-    const fault = findYamlProblem(document, part);
-    if (fault) {
-      const { line, col } = lineOf(fault.at);
-      return new ObjectError(
-        `cannot parse ${source}: ${place}line ${line}, column ${col}: ${fault.why}`,
-      );
-    }
-    const { line } = lineOf(document.contents?.range?.[0] ?? 0);
-    return { document, source, place: `${place}line ${line}` };
+    return fault
+      ? new ObjectError(`cannot parse ${source}: ${place}${fault}`)
+      : { document, source, place: `${place}line ${line}` };
   });
 }
 
@@ -54,26 +48,3 @@ export function documentValue(document: Document, { source, place }: DocumentLoc
 
 /** Limits aliases, because nested ones could expand to gigabytes ("billion laughs"). */
 const MAX_ALIASES = 1_000;
-
-interface LocatedDocument {
-  /** The complete text that was parsed together. */
-  readonly text: string;
-  readonly document: Document;
-  readonly lineOf: (offset: number) => { readonly line: number; readonly col: number };
-}
-
-function documentsOf({ text, lines }: TextPart, options: YamlOptions): readonly LocatedDocument[] {
-  const lineCounter = new LineCounter();
-  const documents = parseAllDocuments(text, {
-    ...options,
-    lineCounter,
-    prettyErrors: false,
-    logLevel: "error", // Warnings would quote the text on standard error.
-  });
-  const lineOf = (offset: number) => {
-    const { line, col } = lineCounter.linePos(offset);
-    return { line: line + lines, col };
-  };
-  // For an empty text, the library returns an empty array without the properties of documents.
-  return [...documents].map((document) => ({ text, document, lineOf }));
-}

@@ -44,7 +44,7 @@ it("reads a file whose lines end with CR", () => {
 it.each([
   [["```yaml", ...LINES, "```"], "line 1, column 1: there is Markdown's mark of a code block"],
   [[...LINES, "kind:\u00A0Config"], "line 5, column 6: there is a no-break space"],
-  [[...LINES, "---", "kind: Config"], "line 5, column 1: a second document begins, expected one"],
+  [[...LINES, "---", "kind: Config"], "line 6: a second document begins, expected one"],
 ])("reports the error in a badly pasted file (case %#)", (lines, sentence) => {
   expect(() => loadKubeconfig({ path: "k", readFile: () => lines.join("\n") })).toThrow(sentence);
 });

@@ -7,7 +7,7 @@
 import { readFileSync } from "node:fs";
 import { errorText, hasCode, isRecord } from "@sagong/base";
 import { decodeText } from "@sagong/base/text-file";
-import { parseYamlFile } from "@sagong/base/yaml";
+import { KUBERNETES_YAML, parseYamlFile } from "@sagong/base/yaml";
 import { ConfigError } from "./flag-group.ts";
 import { FLAG_KINDS } from "./flag-table.ts";
 import type { FlagValue, FlagValues } from "./flag-values.ts";
@@ -76,8 +76,7 @@ function readYaml(path: string): Readonly<Record<string, unknown>> {
   const text = decodeText(bytes, path, { ErrorType: ConfigError });
   let content: unknown;
   try {
-    // etcd's library reads YAML 1.1, in which `on` and `off` are booleans.
-    content = parseYamlFile(text, { version: "1.1" }).toJS();
+    content = parseYamlFile(text, KUBERNETES_YAML).toJS();
   } catch (error) {
     throw new ConfigError(`error converting ${path} from YAML: ${errorText(error)}`);
   }
@@ -96,5 +95,5 @@ function textOf(name: string, key: string, value: unknown): string {
   if (typeof value === "number" && FLAG_KINDS.get(name)?.isDuration) return `${value}ns`;
   // YAML 1.1 reads `proxy: off` as false.
   if (name === "proxy" && value === false) return "off";
-  return typeof value === "string" ? value : JSON.stringify(value);
+  return String(value as string | number | bigint | boolean); // The value of a scalar.
 }

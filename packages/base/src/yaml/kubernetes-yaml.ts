@@ -1,29 +1,30 @@
 /**
- * YAML as Kubernetes' tools read it (sigs.k8s.io/yaml, based on go-yaml 2): `yes` and `off` are
+ * YAML as Kubernetes' tools and etcd read it (sigs.k8s.io/yaml, based on go-yaml 2): `yes` and `off` are
  * booleans, `0644` is octal, `<<` merges a map, integers keep all their digits, and times stay
  * strings.
  */
-import { decodeUtf8 } from "@sagong/base";
-import { parseYamlFile } from "@sagong/base/yaml";
-import {
-  type DocumentOptions,
-  type ParseOptions,
-  type ScalarTag,
-  type SchemaOptions,
-  type Tags,
-} from "yaml";
-import { decodeBase64 } from "./base64.ts";
+import type { ScalarTag, Tags } from "yaml";
+import { decodeUtf8 } from "../bytes.ts";
 import { withExactStrings } from "./exact-yaml-strings.ts";
-import { type Integer, integerOf, numberOf } from "./integer.ts";
+import { parseYamlFile, type YamlOptions } from "./yaml-file.ts";
 
-export type YamlOptions = ParseOptions & DocumentOptions & SchemaOptions;
+/**
+ * Options for all functions of the `yaml` library that read or write. The last value of a repeated
+ * key wins.
+ */
+export const KUBERNETES_YAML: YamlOptions = {
+  version: "1.1",
+  customTags: kubernetesTags,
+  strict: false,
+  uniqueKeys: false,
+};
 
-/** Options for all functions of the `yaml` library that read or write. */
-export const KUBERNETES_YAML: YamlOptions = { version: "1.1", customTags: kubernetesTags };
-
-/** Parses a configuration file. Throws a `SyntaxError` with the position. */
+/**
+ * Parses a configuration file. Throws a `SyntaxError` with the position. A repeated key is an error
+ * here, as in kube-apiserver's files, because it could drop a rule of access.
+ */
 export function parseKubernetesYaml(text: string): unknown {
-  return parseYamlFile(text, KUBERNETES_YAML).toJS();
+  return parseYamlFile(text, { ...KUBERNETES_YAML, uniqueKeys: true }).toJS();
 }
 
 const TAG = "tag:yaml.org,2002:";
@@ -57,7 +58,7 @@ const NOT_FINITE: ScalarTag = {
 
 const BINARY: ScalarTag = {
   tag: `${TAG}binary`,
-  resolve: (text) => decodeUtf8(decodeBase64(text)),
+  resolve: (text) => decodeUtf8(Uint8Array.fromBase64(text)),
 };
 
 function kubernetesTags(tags: Tags): Tags {
@@ -67,11 +68,13 @@ function kubernetesTags(tags: Tags): Tags {
   return [...kept, INTEGER, FLOAT, NOT_FINITE, BINARY, withOverridingMerge(merge)];
 }
 
-function integerValue(text: string): Integer {
-  const [, sign = "", digits = ""] = /^([-+]?)(.+)$/.exec(text) ?? [];
-  if (!/^0./.test(digits)) return numberOf(`${sign === "-" ? sign : ""}${digits}`);
-  const value = BigInt(/^0[0-7]/.test(digits) ? `0o${digits}` : digits);
-  return integerOf(sign === "-" ? -value : value);
+/** A bigint if a number would lose digits, and Go's int64 would not. */
+function integerValue(text: string): number | bigint {
+  const digits = text.replace(/^[-+]/, "");
+  const size = BigInt(/^0[0-7]/.test(digits) ? `0o${digits}` : digits);
+  const value = text.startsWith("-") ? -size : size;
+  const needsDigits = size > Number.MAX_SAFE_INTEGER && value === BigInt.asIntN(64, value);
+  return needsDigits ? value : Number(value);
 }
 
 /** The value of the library's merge key `<<`. */

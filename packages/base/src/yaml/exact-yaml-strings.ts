@@ -3,7 +3,7 @@
  * 1.2. Kubernetes' reader refuses control characters, and treats U+0085, U+2028 and U+2029 as line
  * breaks. The text after such a break would be read as further fields. Pure.
  */
-import { escapeLine, escapeText } from "@sagong/base";
+import { escapeLine, escapeText } from "../terminal-text.ts";
 import type { ScalarTag, Tags } from "yaml";
 
 const STRING = "tag:yaml.org,2002:str";
