@@ -25,6 +25,7 @@ await runNamedScript("verify", {
     "a running kube-apiserver moves from etcd to our store, with a writer and watchers",
   "replace-etcd":
     "kubelets replace kubeadm's etcd with our image, and kubeadm upgrades (Linux, root)",
+  "compare-kubectl": "generated histories of apply, create and delete with kubectl and with us",
   "compare-kube-apiserver": "kube-apiserver and ours on one store: both read the same objects",
   "compare-podman": "the Compose projects of test/compose under Podman (Linux, root)",
   "compare-races": "many writers at once, and warnings, on kube-apiserver and on ours",

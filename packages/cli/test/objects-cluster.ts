@@ -99,7 +99,8 @@ async function disableTokenMounts(client: ObjectClient, namespace: string): Prom
 
 const HOST = "127.0.0.1";
 
-export async function openObjectsCluster(): Promise<ObjectsCluster> {
+/** Only the store and the API server, so that objects change only through commands. */
+export async function openObjectsServer(): Promise<ObjectsCluster> {
   const dir = await mkdtemp(join(tmpdir(), "sagong-objects-"));
   const around = { clock: realClock(), random: seededRandom(1), logger: silentLogger };
   const store = await startStore(storeConfig(dir), { ...around, randomSeed: 1 });
@@ -117,7 +118,25 @@ export async function openObjectsCluster(): Promise<ObjectsCluster> {
     },
     around,
   );
-  const client = api.inProcessClient();
+  return {
+    dir,
+    client: api.inProcessClient(),
+    kubeconfig,
+    storeUrl: store.clientUrls[0] ?? "",
+    api,
+    run: (command, words, options) => run(command, words, { kubeconfig, ...options }),
+    close: async () => {
+      await api.close();
+      await store.close();
+      await removeTree(dir);
+    },
+  };
+}
+
+export async function openObjectsCluster(): Promise<ObjectsCluster> {
+  const server = await openObjectsServer();
+  const { dir, api, client } = server;
+  const around = { clock: realClock(), random: seededRandom(2), logger: silentLogger };
   const dependencies = { ...around, client };
   const loops = [
     startControllerManager({ identity: "test", addOns: controllerAddOns() }, dependencies),
@@ -141,18 +160,11 @@ export async function openObjectsCluster(): Promise<ObjectsCluster> {
     { addOns: NODE_ADD_ONS, ...dependencies, runtime },
   );
   return {
-    dir,
-    client,
-    kubeconfig,
-    storeUrl: store.clientUrls[0] ?? "",
-    api,
-    run: (command, words, options) => run(command, words, { kubeconfig, ...options }),
+    ...server,
     close: async () => {
       await agent.close();
       for (const loop of loops) await loop.close();
-      await api.close();
-      await store.close();
-      await removeTree(dir);
+      await server.close();
     },
   };
 }

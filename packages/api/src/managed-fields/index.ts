@@ -1,4 +1,5 @@
 /** Server-side apply: the owner of each field. */
+export { adoptClientSideFields, lastAppliedOwners } from "./adopt-fields.ts";
 export { applyConfiguration } from "./apply-configuration.ts";
 export { refuseConflicts } from "./apply-conflict.ts";
 export { duplicateItemErrors } from "./duplicate-items.ts";

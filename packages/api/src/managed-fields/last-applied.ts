@@ -18,9 +18,12 @@ export const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
 /** Adds the last-applied annotation to the manifest, as client-side apply does. */
 export function withLastApplied(manifest: KubeObject): KubeObject {
-  const { annotations, ...others } = manifest.metadata;
-  const metadata = { ...others, annotations: annotations ?? {} };
-  return setLastAppliedAnnotation(manifest, lastAppliedText({ ...manifest, metadata }));
+  // An annotation without a value is an empty text. In a patch, null would remove it.
+  const annotations = Object.fromEntries(
+    Object.entries(manifest.metadata.annotations ?? {}).map(([key, value]) => [key, value ?? ""]),
+  );
+  const config = { ...manifest, metadata: { ...manifest.metadata, annotations } };
+  return setLastAppliedAnnotation(config, lastAppliedText(config));
 }
 
 /** Sets the annotation to `config`, as the client sent it, if the object already has the annotation. */

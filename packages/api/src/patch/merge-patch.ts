@@ -18,7 +18,7 @@ export function mergePatch(document: unknown, patch: unknown): unknown {
  * Removes null fields from the objects in lists, like the patch library of kube-apiserver. Items that
  * are null stay.
  */
-function withoutNulls(value: unknown): unknown {
+export function withoutNulls(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutNulls);
   if (!isRecord(value)) return value;
   const present = Object.entries(value).filter(([, inner]) => inner !== null);

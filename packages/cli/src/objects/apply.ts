@@ -7,6 +7,7 @@ import {
   applyOnServer,
   applyAtomically,
   type ApplyTogetherOptions,
+  defaultFieldManager,
   type ManifestTarget,
   manifestTarget,
   formatObjectName,
@@ -47,12 +48,6 @@ const VALIDATIONS: Readonly<Record<string, "Strict" | "Warn" | "Ignore">> = {
   ignore: "Ignore",
   false: "Ignore",
 };
-/**
- * kubectl's field manager names. If we used other names, kubectl could not later migrate these
- * managers' fields.
- */
-const CLIENT_SIDE_MANAGER = "kubectl-client-side-apply";
-const SERVER_SIDE_MANAGER = "kubectl";
 
 export const applyCommand: Command = objectCommand<ApplyFlags>({
   name: "apply",
@@ -161,7 +156,7 @@ function atomicApplyOptions(flags: ApplyFlags, schema: Schema): ApplyTogetherOpt
 
 function writeOptions({
   serverSide,
-  fieldManager = serverSide ? SERVER_SIDE_MANAGER : CLIENT_SIDE_MANAGER,
+  fieldManager = defaultFieldManager(serverSide),
   validate,
   dryRun,
 }: ApplyFlags) {

@@ -116,7 +116,7 @@ export async function forEachObject(
 /** Runs `body` for each object. Resolves with the errors that affect only a single object. */
 export async function collectErrors<T>(
   objects: readonly T[],
-  body: (object: T) => Promise<void>,
+  body: (object: T) => Promise<void> | void,
 ): Promise<readonly unknown[]> {
   const errors: unknown[] = [];
   for (const object of objects) {

@@ -1,10 +1,12 @@
 /** `sagong create`: creates objects from manifests or from command line arguments. */
 import type { KubeObject } from "@sagong/api";
+import { LAST_APPLIED, withLastApplied } from "@sagong/api/managed-fields";
 import {
   keyIn,
   type ManifestTarget,
   manifestTarget,
   formatObjectName,
+  withoutVersion,
 } from "@sagong/client/objects";
 import { createProgram, showCommands } from "../command-line.ts";
 import {
@@ -194,9 +196,11 @@ function withoutDefaultNamespace({ isNamespaceGiven }: Session, object: KubeObje
 
 async function create(
   session: Session,
-  { resource, object, name }: ManifestTarget,
+  { resource, object: given, name }: ManifestTarget,
   flags: CreateFlags,
 ): Promise<void> {
+  // Saved output may have been edited, so its last-applied annotation is written again.
+  const object = given.metadata.annotations?.[LAST_APPLIED] ? withLastApplied(given) : given;
   const { calls, io } = session;
   const dryRun = parseDryRun(flags.dryRun);
   const { fieldManager } = flags;
@@ -204,7 +208,7 @@ async function create(
   const created: KubeObject =
     dryRun === "client"
       ? withoutDefaultNamespace(session, object)
-      : await calls.create(resource, object, call);
+      : await calls.create(resource, withoutVersion(object), call);
   const format = parseResultFormat(flags.output);
   if (format) {
     const options = { format, isSingle: true, revealsSecrets: true };

@@ -1,11 +1,14 @@
 /** `sagong delete`: deletes objects by name, selector or file, and waits until they are gone. */
 import { isApiError, type KubeObject } from "@sagong/api";
+import { pushAll } from "@sagong/base";
 import {
   type DryRun,
   followObject,
   keyIn,
   formatKind,
   formatObjectName,
+  type Manifest,
+  manifestTarget,
   withContext,
 } from "@sagong/client/objects";
 import { type Command, styleOf, withActivity } from "@sagong/base/terminal";
@@ -14,10 +17,17 @@ import {
   type SelectionFlags,
   chooseObjects,
   type ChosenObject,
+  collectErrors,
 } from "./choose-objects.ts";
 import * as common from "../session/common-options.ts";
 import { dryRunSuffix, parseDryRun } from "../session/dry-run.ts";
-import { CommandError, type Session, throwAll, withTimeout } from "@sagong/client/session";
+import {
+  CommandError,
+  readManifests,
+  type Session,
+  throwAll,
+  withTimeout,
+} from "@sagong/client/session";
 import {
   goDurationMs,
   parseSignedInteger,
@@ -129,11 +139,9 @@ class DeleteCommand {
     const { filename, force, wait } = this.#flags;
     const { io } = this.#session;
     const errors: unknown[] = [];
-    const targets = await chooseObjects(this.#session, {
-      words,
-      flags: this.#flags,
-      verb: "delete",
-    });
+    const targets = filename
+      ? await this.#readTargets(errors)
+      : await chooseObjects(this.#session, { words, flags: this.#flags, verb: "delete" });
     if (force) {
       io.err(
         "Warning: Immediate deletion does not wait for confirmation that the running resource has been terminated. The resource may continue to run on the cluster indefinitely.\n",
@@ -160,6 +168,17 @@ class DeleteCommand {
     }
     if (wait && this.#dryRun === "none") await this.#waitForDeletion(deleted);
     throwAll(errors);
+  }
+
+  /** Skips kinds that the server does not know, such as those whose definition is already deleted. */
+  async #readTargets(errors: unknown[]): Promise<readonly ChosenObject[]> {
+    const { manifests, errors: unread } = await readManifests(this.#flags, this.#session.io);
+    throwAll(unread);
+    const targets: ChosenObject[] = [];
+    const add = (manifest: Manifest): void =>
+      void targets.push(manifestTarget(manifest, this.#session));
+    pushAll(errors, await collectErrors(manifests, add));
+    return targets;
   }
 
   #ignoresMissing({ source }: ChosenObject): boolean {

@@ -6,6 +6,7 @@ import {
   type ApplyResult,
   applyOrRecreate,
   applyOnServer,
+  defaultFieldManager,
   keyIn,
   type ManifestTarget,
   manifestTarget,
@@ -32,7 +33,7 @@ import { objectCommand } from "../session/session.ts";
 interface DiffFlags extends FileFlags, ReportFlags {
   readonly serverSide: boolean;
   readonly forceConflicts: boolean;
-  readonly fieldManager: string;
+  readonly fieldManager?: string;
   readonly showManagedFields: boolean;
   readonly at?: string;
 }
@@ -56,11 +57,7 @@ export const diffCommand: Command = objectCommand<DiffFlags>({
       "--at <when>",
       "show the changes since this time: 10m (ago), 2026-01-31T14:00:00Z, or a revision",
     ),
-    option(
-      "--field-manager <name>",
-      "name of the manager that owns the changed fields",
-      "kubectl-client-side-apply",
-    ),
+    option("--field-manager <name>", "name of the manager that owns the changed fields"),
     common.recursive,
     switchOption("--server-side", "compare with the result of apply --server-side"),
     common.forceConflicts,
@@ -109,7 +106,7 @@ function dryApply(
   target: ManifestTarget,
   { flags, schema }: { readonly flags: DiffFlags; readonly schema: Schema },
 ): Promise<ApplyResult> {
-  const { serverSide, forceConflicts, fieldManager } = flags;
+  const { serverSide, forceConflicts, fieldManager = defaultFieldManager(serverSide) } = flags;
   const options = { dryRun: "server", fieldValidation: "Strict", fieldManager } as const;
   return serverSide
     ? applyOnServer(session, target, { ...options, forceConflicts })

@@ -1,6 +1,6 @@
 /** Applies one manifest: creates the object, changes it with a minimal patch, or leaves it unchanged. */
 import { isApiError, type KubeObject, type ObjectKey } from "@sagong/api";
-import { mergePatch, strategicMergePatch } from "@sagong/api/patch";
+import { mergePatch, strategicMergePatch, withoutNulls } from "@sagong/api/patch";
 import type { Schema } from "@sagong/api/schema";
 import type { WriteCall } from "./api-calls.ts";
 import { keyIn } from "./discovery.ts";
@@ -21,10 +21,6 @@ export interface ApplyOptions {
   readonly fieldValidation: "Strict" | "Warn" | "Ignore";
 }
 
-export interface ServerSideOptions extends Omit<ApplyOptions, "schema"> {
-  readonly forceConflicts: boolean;
-}
-
 export interface ApplyResult {
   readonly outcome: "created" | "configured" | "recreated" | "unchanged" | "serverside-applied";
   /** The current object, or the predicted object in a dry run. */
@@ -32,7 +28,7 @@ export interface ApplyResult {
 }
 
 /** Maximum attempts if other clients change the object between reading and patching. */
-const MAX_ATTEMPTS = 5;
+export const MAX_ATTEMPTS = 5;
 
 /** Rejects with the server's error, which also names the file. */
 export async function applyManifest(
@@ -45,36 +41,16 @@ export async function applyManifest(
     const current = await getExisting(session, target);
     if (!current) return create(session, target, options);
     try {
-      return await change(session, { target, current }, options);
+      const result = await change(session, { target, current }, options);
+      warnIfDeleting(session, result.object);
+      return result;
     } catch (error) {
       if (!isApiError(error, "Conflict") || attempt >= MAX_ATTEMPTS) throw error;
     }
   }
 }
 
-/** Server-side apply. The server merges the fields, and refuses unknown kinds and namespaces. */
-export async function applyOnServer(
-  { calls }: ObjectSession,
-  target: ManifestTarget,
-  options: ServerSideOptions,
-): Promise<ApplyResult> {
-  checkName(target);
-  const { resource, object, source } = target;
-  const { metadata, ...rest } = object;
-  const { managedFields: _managedFields, ...meta } = metadata;
-  const call = { ...writeCall(options), type: "apply" as const, force: options.forceConflicts };
-  try {
-    const patched = await calls.patch(resource, keyOfTarget(target), {
-      ...call,
-      patch: { ...rest, metadata: meta },
-    });
-    return { outcome: "serverside-applied", object: patched };
-  } catch (error) {
-    throw withContext(error, `error when applying "${source}"`);
-  }
-}
-
-function checkName({ name, object, source }: ManifestTarget): void {
+export function checkName({ name, object, source }: ManifestTarget): void {
   if (object.metadata.generateName !== undefined && name === "") {
     throw new ObjectError(`from ${source}: cannot use generate name with apply`);
   }
@@ -85,12 +61,31 @@ export function keyOfTarget({ resource, namespace, name }: ManifestTarget): Obje
   return keyIn(namespace, { resource, name });
 }
 
-function writeCall({
+export function writeCall({
   fieldManager,
   fieldValidation,
   dryRun,
 }: Omit<ApplyOptions, "schema">): WriteCall {
   return { fieldManager, fieldValidation, dryRun: dryRun === "server" };
+}
+
+export function warnIfDeleting({ calls }: ObjectSession, { metadata }: KubeObject): void {
+  if (metadata.deletionTimestamp)
+    calls.warn(`Detected changes to resource ${metadata.name} which is currently being deleted.`);
+}
+
+/**
+ * The object that `apply` creates. A later patch would remove a field that is null, so the object
+ * starts without it.
+ */
+export function initialObject(manifest: KubeObject): KubeObject {
+  return withoutVersion(withoutNulls(withLastApplied(manifest)) as KubeObject); // Maps stay maps.
+}
+
+/** Removes the version that saved output has. The server refuses it in a new object. */
+export function withoutVersion(object: KubeObject): KubeObject {
+  const { resourceVersion: _resourceVersion, ...metadata } = object.metadata;
+  return { ...object, metadata };
 }
 
 async function getExisting(
@@ -110,7 +105,7 @@ async function create(
   { resource, object, source }: ManifestTarget,
   options: ApplyOptions,
 ): Promise<ApplyResult> {
-  const recorded = withLastApplied(object);
+  const recorded = initialObject(object);
   if (options.dryRun === "client") return { outcome: "created", object: recorded };
   try {
     return {

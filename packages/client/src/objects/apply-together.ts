@@ -2,16 +2,18 @@
  * Applies several manifests in one transaction, so that either all or none take effect. Each change
  * is planned as for a single manifest. Requires Sagong's API server.
  */
-import { ApiError, isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
+import { ApiError, ifFound, isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
+import { adoptClientSideFields } from "@sagong/api/managed-fields";
 import { assertDefined } from "@sagong/base";
 import type { RestRequest } from "../rest/rest-connection.ts";
 import {
   type ApplyResult,
   applyManifest,
-  applyOnServer,
   type ApplyOptions,
-  type ServerSideOptions,
+  keyOfTarget,
+  MAX_ATTEMPTS,
 } from "./apply-manifest.ts";
+import { adoptFields, applyOnServer, type ServerSideOptions } from "./apply-on-server.ts";
 import type { ManifestTarget } from "./manifest-target.ts";
 import { ObjectError } from "./object-error.ts";
 import type { ObjectSession } from "./object-session.ts";
@@ -34,9 +36,6 @@ const SENT_FIRST: ReadonlyMap<string, number> = new Map(
   ["namespaces", "limitranges", "resourcequotas"].map((resource, rank) => [resource, rank]),
 );
 
-/** Maximum attempts if other clients change an object between reading and writing. */
-const MAX_ATTEMPTS = 5;
-
 /**
  * Resolves with the results in manifest order. Rejects with the first error, which names the file
  * and line of its manifest.
@@ -48,7 +47,7 @@ export async function applyAtomically(
 ): Promise<readonly ApplyResult[]> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await applyOnce(session, targets, options);
+      return await applyOnce(session, await withAdoptedFields(session, targets, options), options);
     } catch (error) {
       // An object was created or changed in the meantime.
       const isRace = isApiError(error, "AlreadyExists", "Conflict");
@@ -56,6 +55,32 @@ export async function applyAtomically(
         throw withManifestLocation(error, targets);
     }
   }
+}
+
+/**
+ * Takes over the fields of client-side apply before the transaction, so that the transaction itself
+ * removes the dropped ones. A dry run comes first, because a refusal must change nothing.
+ */
+async function withAdoptedFields(
+  session: ObjectSession,
+  targets: readonly ManifestTarget[],
+  options: ApplyTogetherOptions,
+): Promise<readonly ManifestTarget[]> {
+  if (!options.isServerSide || options.dryRun !== "none") return targets;
+  const adopted = [...targets];
+  let isChecked = false;
+  for (const [index, target] of targets.entries()) {
+    const { resource, object, name } = target;
+    const live = name ? await ifFound(session.calls.get(resource, keyOfTarget(target))) : undefined;
+    if (!live || !adoptClientSideFields(live, options.fieldManager)) continue;
+    if (!isChecked) await applyOnce(session, targets, { ...options, dryRun: "server" });
+    isChecked = true;
+    const resourceVersion = await adoptFields(session, target, { ...options, live });
+    const metadata = { ...object.metadata, resourceVersion };
+    if (object.metadata.resourceVersion)
+      adopted[index] = { ...target, object: { ...object, metadata } };
+  }
+  return adopted;
 }
 
 async function applyOnce(
@@ -68,7 +93,11 @@ async function applyOnce(
   for (const [index, target] of targets.entries()) {
     const take = (request: RestRequest): KubeObject => {
       requests.push({ index, request });
-      return target.object;
+      // The manifest stands in for the answer. Its managers are those of saved output.
+      return {
+        ...target.object,
+        metadata: { ...target.object.metadata, managedFields: undefined },
+      };
     };
     const planning = { ...session, calls: session.calls.divertWritesTo(take) };
     planned.push(

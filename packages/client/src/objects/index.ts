@@ -2,11 +2,12 @@
 export { ApiCalls, type ListCall, type RawEvent, type Table, type TableRow } from "./api-calls.ts";
 export {
   applyManifest,
-  applyOnServer,
   type ApplyResult,
   type DryRun,
   keyOfTarget,
+  withoutVersion,
 } from "./apply-manifest.ts";
+export { applyOnServer, defaultFieldManager } from "./apply-on-server.ts";
 export { applyAtomically, type ApplyTogetherOptions } from "./apply-together.ts";
 export { type Deadline, startDeadline, TimeoutError } from "./deadline.ts";
 export { defaultContainer } from "./default-container.ts";

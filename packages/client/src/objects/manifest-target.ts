@@ -34,19 +34,20 @@ export function manifestTarget(
       `resource mapping not found for name: "${name}" namespace: "${object.metadata.namespace ?? ""}" from "${source}": no matches for kind "${kind}" in version "${apiVersion}"`,
     );
   }
-  if (!resource.namespaced) return { resource, name, object, source, place: line };
-  const own = object.metadata.namespace;
-  if (isNamespaceGiven && own !== undefined && own !== "" && own !== namespace) {
+  const { namespace: own, ...metadata } = object.metadata;
+  if (!resource.namespaced)
+    return { resource, name, object: { ...object, metadata }, source, place: line };
+  if (isNamespaceGiven && own && own !== namespace) {
     throw new ObjectError(
       `the namespace from the provided object "${own}" does not match the namespace "${namespace}". You must pass '--namespace=${own}' to perform this operation.`,
     );
   }
-  const place = own === undefined || own === "" ? namespace : own;
+  const place = own || namespace;
   return {
     resource,
     namespace: place,
     name,
-    object: { ...object, metadata: { ...object.metadata, namespace: place } },
+    object: { ...object, metadata: { ...metadata, namespace: place } },
     source,
     place: line,
   };

@@ -2,11 +2,16 @@
 import { ifFound, ifNew, isApiError, type KubeObject } from "@sagong/api";
 import { RECREATE, RECREATED_KINDS } from "@sagong/api/extensions";
 import type { Job } from "@sagong/api/gen/batch-v1";
-import { type ApplyResult, applyManifest, type ApplyOptions } from "./apply-manifest.ts";
+import {
+  type ApplyResult,
+  applyManifest,
+  type ApplyOptions,
+  initialObject,
+  MAX_ATTEMPTS,
+} from "./apply-manifest.ts";
 import { startDeadline } from "./deadline.ts";
 import { keyIn } from "./discovery.ts";
 import { followObject } from "./follow-object.ts";
-import { withLastApplied } from "./last-applied.ts";
 import type { ManifestTarget } from "./manifest-target.ts";
 import { ObjectError } from "./object-error.ts";
 import type { ObjectSession } from "./object-session.ts";
@@ -14,8 +19,6 @@ import type { ObjectSession } from "./object-session.ts";
 const IMMUTABLE = /field is immutable|may not change once set/;
 /** Maximum wait for a deletion. A cloud first has to remove its load balancer. */
 const DELETION_MS = 300_000;
-/** Maximum attempts if other clients change the object between its check and its deletion. */
-const MAX_ATTEMPTS = 5;
 
 type Session = ObjectSession & { readonly signal: AbortSignal };
 
@@ -59,7 +62,7 @@ async function recreate(
     throw new ObjectError(
       `job/${name} still runs and cannot be changed: wait for it, or delete it`,
     );
-  const recorded = withLastApplied(object);
+  const recorded = initialObject(object);
   const write = { fieldManager, fieldValidation, dryRun: true };
   // The server validates the object before it checks whether the name is taken. An invalid manifest
   // must delete nothing.

@@ -74,7 +74,9 @@ class Differ {
   ): void {
     const { modified, current } = versions;
     if (modified === null) {
-      if (current !== undefined) patch[key] = null;
+      // A custom resource can store null, so only a new null removes its field.
+      const isNew = this.#schema !== undefined || versions.original !== null;
+      if (current !== undefined && isNew) patch[key] = null;
     } else if (current === undefined || current === null) {
       patch[key] = modified;
     } else if (isRecord(modified) && isRecord(current)) {
@@ -97,10 +99,10 @@ class Differ {
     const hasOthers = Object.keys(current).some(
       (key) => isPresent(current, key) && modified[key] === undefined,
     );
-    if (retainsKeys && (hasOthers || Object.keys(inner).length > 0)) {
-      const retained = Object.keys(modified).filter((key) => isPresent(modified, key));
+    const retained = Object.keys(modified).filter((key) => isPresent(modified, key));
+    // An empty map chooses no member, so it removes only what the last manifest had.
+    if (retainsKeys && retained.length > 0 && (hasOthers || Object.keys(inner).length > 0))
       return { $retainKeys: retained.toSorted(), ...inner };
-    }
     return Object.keys(inner).length === 0 ? undefined : inner;
   }
 
