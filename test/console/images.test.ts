@@ -48,6 +48,7 @@ describe.skipIf(missing !== undefined)(title, () => {
   beforeAll(async () => {
     writeShellRoot(folder);
     writeFileSync(`${folder}/home/web/index.html`, "hello from the image");
+    writeFileSync(`${folder}/home/web/favicon.ico`, "");
     const built = await cluster.sagong(["image", "build-from-folder", folder, IMAGE]);
     if (built.code !== 0) throw new Error(built.stderr);
     [browser] = await Promise.all([openBrowser(), cluster.start()]);

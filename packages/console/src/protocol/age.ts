@@ -9,7 +9,7 @@ export type Age =
 
 const BEST_FIRST: readonly Age["kind"][] = ["current", "past", "old", "unknown"];
 
-/** Of two equal kinds, the one that began earlier is worse. */
+/** Returns the worse age. Between equal kinds, that is the one that began earlier. */
 export function worseAge(a: Age, b: Age): Age {
   if (a.kind !== b.kind) return BEST_FIRST.indexOf(a.kind) > BEST_FIRST.indexOf(b.kind) ? a : b;
   return "sinceMs" in a && "sinceMs" in b && b.sinceMs < a.sinceMs ? b : a;

@@ -11,5 +11,5 @@ export interface LogLine {
 /** The time of the latest line that a page has, by `POD/CONTAINER`. */
 export type LogPositions = Readonly<Record<string, string>>;
 
-/** Why no more lines follow: they are those of a past moment, or their object is deleted. */
+/** The reason why no more lines follow: they are from a past moment, or their object is deleted. */
 export type LogEnd = "past" | "deleted";

@@ -1,6 +1,5 @@
 /** A scrolling list of log lines. Only the visible ones are rendered. */
 import { type Signal, useSignal } from "@preact/signals";
-import { hashText } from "@sagong/base";
 import type { ComponentChildren, JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { LogLine } from "../../protocol/logs.ts";
@@ -10,6 +9,8 @@ import { timeOfDayText } from "../ui/time.tsx";
 interface LogLinesProps {
   readonly lines: readonly LogLine[];
   readonly place: ObjectLocation;
+  /** Whether the log has lines of several containers, also among those that the search hides. */
+  readonly hasContainers: boolean;
   /** The searched text in lower case. */
   readonly word: string;
   /** Whether the view stays scrolled to the end as new lines arrive. */
@@ -23,7 +24,10 @@ const SPARE_LINES = 20;
 /** Number of colours that tell pods or containers apart. */
 const COLOURS = 4;
 
-export function LogLines({ lines, place, word, isAtEnd, children }: LogLinesProps): JSX.Element {
+export function LogLines(props: LogLinesProps): JSX.Element {
+  const { lines, place, hasContainers, word, isAtEnd, children } = props;
+  /** Sources get the colours in turn, so that the first ones all differ. */
+  const colours = useRef(new Map<string, number>()).current;
   const top = useSignal(0);
   const frame = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
@@ -38,7 +42,6 @@ export function LogLines({ lines, place, word, isAtEnd, children }: LogLinesProp
   const first = Math.max(0, Math.floor(top.value / LINE_PX) - SPARE_LINES);
   // The list is never higher than the window.
   const shown = lines.slice(first, first + Math.ceil(innerHeight / LINE_PX) + 2 * SPARE_LINES);
-  const hasContainers = lines.some(({ container }) => container !== lines[0]?.container);
   const size = { height: `${lines.length * LINE_PX}px`, paddingTop: `${first * LINE_PX}px` };
   return (
     <div
@@ -52,14 +55,12 @@ export function LogLines({ lines, place, word, isAtEnd, children }: LogLinesProp
     >
       {lines.length === 0 && children}
       <div class="log-lines" style={size}>
-        {shown.map((line, index) => (
-          <Line
-            key={first + index}
-            line={line}
-            source={sourceOf(line, place, hasContainers)}
-            word={word}
-          />
-        ))}
+        {shown.map((line, index) => {
+          const source = sourceOf(line, place, hasContainers);
+          const colour = colours.get(source) ?? colours.size % COLOURS;
+          colours.set(source, colour);
+          return <Line key={first + index} {...{ line, source, colour, word }} />;
+        })}
       </div>
     </div>
   );
@@ -68,16 +69,22 @@ export function LogLines({ lines, place, word, isAtEnd, children }: LogLinesProp
 interface LineProps {
   readonly line: LogLine;
   readonly source: string;
+  readonly colour: number;
   readonly word: string;
 }
 
-function Line({ line: { time, pod, container, text }, source, word }: LineProps): JSX.Element {
+function Line({
+  line: { time, pod, container, text },
+  source,
+  colour,
+  word,
+}: LineProps): JSX.Element {
   const start = word === "" ? -1 : text.toLowerCase().indexOf(word);
   const end = start + word.length;
   return (
     <div>
       <time dateTime={time}>{timeOfDayText(Date.parse(time))}</time>{" "}
-      <span class={`source-${hashText(source) % COLOURS}`} title={`${pod} ${container}`}>
+      <span class={`source-${colour}`} title={`${pod} ${container}`}>
         {source}
       </span>{" "}
       {start < 0
