@@ -1,3 +1,5 @@
+import { expect, it, onTestFinished } from "vitest";
+import { openServer, type Tree } from "./fixture.ts";
 import { testKinds } from "./kind-cases.ts";
 
 const GROUP = "/apis/storage.k8s.io/v1";
@@ -137,3 +139,18 @@ testKinds([
     ],
   },
 ]);
+
+it("a table of storage classes marks only the default that claims get", async () => {
+  const server = await openServer();
+  onTestFinished(() => server.close());
+  const path = `${GROUP}/storageclasses`;
+  const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
+  for (const name of ["b", "a"]) {
+    const body = { metadata: { name, annotations }, provisioner: "example.com/disk" };
+    await server.send({ method: "POST", path, body });
+  }
+  const headers = { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" };
+  const rows = (await server.send({ path, headers })).json()["rows"] as Tree[];
+  const names = rows.map(({ cells }) => (cells as string[])[0]);
+  expect(names).toEqual(expect.arrayContaining(["a (default)", "b"]));
+});

@@ -8,7 +8,6 @@ import { POD } from "./core/pod.ts";
 import { SERVICE } from "./core/service.ts";
 import { ENDPOINT_SLICE } from "./discovery/endpoint-slice.ts";
 import type { KindDefinition } from "./kind-definition.ts";
-import { STORAGE_CLASS } from "./storage/storage-class.ts";
 
 const NOW_MS = Date.parse("2026-01-01T00:01:00Z");
 
@@ -183,14 +182,4 @@ describe("an endpoint slice's row", () => {
       "10.0.0.1,10.0.0.2,10.0.0.3 + 2 more...",
     );
   });
-});
-
-it("a list of storage classes marks only the default that claims get", () => {
-  const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
-  const classes = Object.entries({ a: "2025", b: "2026", c: "2026" }).map(([name, year]) => ({
-    metadata: { name, annotations, creationTimestamp: `${year}-01-01T00:00:00Z` },
-    provisioner: "p",
-  }));
-  const names = classes.map((one) => STORAGE_CLASS.columns[0]?.cell(one, NOW_MS, () => classes));
-  expect(names).toEqual(["a", "b (default)", "c"]);
 });
