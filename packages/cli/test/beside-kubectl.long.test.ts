@@ -6,6 +6,7 @@ import { findTool, run } from "../../../test/support/tools.ts";
 import { applyCommand } from "../src/objects/apply.ts";
 import { createCommand } from "../src/objects/create.ts";
 import { deleteCommand } from "../src/objects/delete.ts";
+import { diffCommand } from "../src/objects/diff.ts";
 import { getCommand } from "../src/objects/get.ts";
 import { BATCH_SIZE, runHistories } from "./histories/run-histories.ts";
 import { WIDGETS } from "./histories/draw-manifest.ts";
@@ -55,6 +56,14 @@ describe("the steps before a request", () => {
     const dry = await apply(edited, "--server-side --dry-run=server");
     expect(dry.err).toContain("only a real apply removes them");
     expect(await read("kept")).toEqual(before);
+  });
+
+  it("diff --server-side shows the field that apply would remove", async () => {
+    await apply(manifest("shown", "data: {a: a, old: b}"), "--server-side");
+    const options = { stdin: manifest("shown", "data: {a: a}"), env: { PATH: "/usr/bin:/bin" } };
+    expect((await server.run(diffCommand, "-f - --server-side", options)).out).toContain(
+      "-  old: b",
+    );
   });
 
   it("an annotation without a value is the same after each apply", async () => {

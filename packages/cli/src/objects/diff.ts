@@ -33,7 +33,7 @@ import { objectCommand } from "../session/session.ts";
 interface DiffFlags extends FileFlags, ReportFlags {
   readonly serverSide: boolean;
   readonly forceConflicts: boolean;
-  readonly fieldManager?: string;
+  readonly fieldManager: string;
   readonly showManagedFields: boolean;
   readonly at?: string;
 }
@@ -57,7 +57,11 @@ export const diffCommand: Command = objectCommand<DiffFlags>({
       "--at <when>",
       "show the changes since this time: 10m (ago), 2026-01-31T14:00:00Z, or a revision",
     ),
-    option("--field-manager <name>", "name of the manager that owns the changed fields"),
+    option(
+      "--field-manager <name>",
+      "name of the manager that owns the changed fields",
+      defaultFieldManager(false),
+    ),
     common.recursive,
     switchOption("--server-side", "compare with the result of apply --server-side"),
     common.forceConflicts,
@@ -106,7 +110,10 @@ function dryApply(
   target: ManifestTarget,
   { flags, schema }: { readonly flags: DiffFlags; readonly schema: Schema },
 ): Promise<ApplyResult> {
-  const { serverSide, forceConflicts, fieldManager = defaultFieldManager(serverSide) } = flags;
+  const { serverSide, forceConflicts } = flags;
+  // With another manager than that of `apply`, the comparison would miss the removed fields.
+  const isDefault = flags.fieldManager === defaultFieldManager(false);
+  const fieldManager = isDefault ? defaultFieldManager(serverSide) : flags.fieldManager;
   const options = { dryRun: "server", fieldValidation: "Strict", fieldManager } as const;
   return serverSide
     ? applyOnServer(session, target, { ...options, forceConflicts })
