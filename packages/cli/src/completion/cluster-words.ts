@@ -5,10 +5,10 @@ import type { PodSpec } from "@sagong/api/gen/core-v1";
 import { isRecord } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { readTextFile } from "@sagong/base/text-file";
+import { parseKubernetesYaml } from "@sagong/base/yaml";
 import { keyIn, type ServerResource } from "@sagong/client/objects";
 import { findKubeconfig, kubeconfigPaths, RestConnection } from "@sagong/client/rest";
 import { openSession, type Session } from "@sagong/client/session";
-import { parse } from "yaml";
 import { parsePodTarget } from "../session/resource-arguments.ts";
 import type { Candidate } from "./definitions.ts";
 import type { Place } from "./read-place.ts";
@@ -122,7 +122,7 @@ function readContexts(place: Place, io: Io): readonly string[] {
   return kubeconfigPaths({ kubeconfig: typedKubeconfig(place, io), env: io.env })
     .filter((path) => existsSync(path))
     .flatMap((path) => {
-      const file: unknown = parse(readTextFile(path), { logLevel: "error" });
+      const file: unknown = parseKubernetesYaml(readTextFile(path));
       const contexts = isRecord(file) && Array.isArray(file["contexts"]) ? file["contexts"] : [];
       return contexts.filter(isRecord).map(({ name }) => String(name));
     });
