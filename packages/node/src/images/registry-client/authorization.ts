@@ -2,6 +2,7 @@
  * Answers a registry's authentication challenge: with a password, or with a token from the
  * registry's token server.
  */
+import { recordOrEmpty, tryParseJson } from "@sagong/base";
 import { ImageError } from "../image-error.ts";
 import type { Credentials } from "./credentials.ts";
 import { type HttpClient, readResponseBody } from "./http-client.ts";
@@ -88,11 +89,18 @@ export async function authorizationFor(
       `${url.host} gave ${refused}: status ${statusCode}${refusalReason(body, credentials)}`,
     );
   }
-  // Some servers send the token under both names, and others under only one name. A token contains
-  // no quotes (RFC 6750).
-  const [, found] = /"(?:access_)?token"\s*:\s*"([^"\\]+)"/.exec(body.toString("utf8")) ?? [];
-  if (found !== undefined) return `Bearer ${found}`;
-  throw new ImageError("denied", `${url.host} answers without a token`);
+  return `Bearer ${parseToken(body, url.host)}`;
+}
+
+function parseToken(body: Uint8Array, host: string): string {
+  // The decoder drops a byte order mark.
+  const answer = recordOrEmpty(tryParseJson(new TextDecoder().decode(body)));
+  // Some servers send the token under both names, and others under only one name.
+  const token = answer["token"] || answer["access_token"];
+  if (typeof token !== "string" || token === "")
+    throw new ImageError("denied", `${host} answers without a token`);
+  if (/^[ -~]+$/.test(token)) return token;
+  throw new ImageError("denied", `${host} answers with a token that no header can hold`);
 }
 
 function basicAuthHeader({ username, password }: Credentials): string {

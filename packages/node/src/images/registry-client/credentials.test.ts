@@ -57,17 +57,29 @@ describe("findCredentials()", () => {
     install("all", `echo '{"Username":"<token>","Secret":"'$registry'"}'`);
     install("none", "echo credentials not found in native keychain; exit 1");
     install("bad", "echo secret");
+    install("empty", `echo '{"ServerURL":"","Username":"","Secret":""}'`);
+    install("named", `echo '{"Username":"ann","Secret":""}'`);
+    install("odd", `echo '{"Username":"ann","Secret":"credentials not found"}'`);
     vi.stubEnv("PATH", dir);
     onTestFinished(() => void vi.unstubAllEnvs());
     const config = {
-      auths: { "x.io": {}, "z.io": auth("file:x") },
-      credHelpers: { "y.io": "bad", "z.io": "none" },
+      auths: { "x.io": {}, "z.io": auth("file:x"), "n.io": auth("file:x") },
+      credHelpers: {
+        "y.io": "bad",
+        "z.io": "none",
+        "e.io": "empty",
+        "n.io": "named",
+        "o.io": "odd",
+      },
       credsStore: "all",
     };
     const of = (registry: string) => findCredentials([config], { registry, repository: "a" });
     expect(await of("x.io")).toMatchObject({ identityToken: "x.io" });
     expect(await of("docker.io")).toMatchObject({ identityToken: "https://index.docker.io/v1/" });
     expect(await of("z.io")).toEqual({ username: "file", password: "x" });
+    expect(await of("e.io")).toBeUndefined();
+    expect(await of("n.io")).toEqual({ username: "file", password: "x" });
+    expect(await of("o.io")).toMatchObject({ password: "credentials not found" });
     await expect(of("y.io")).rejects.toThrow(/docker-credential-bad does not print "Username"/);
   });
 

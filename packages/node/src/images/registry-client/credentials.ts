@@ -139,11 +139,11 @@ function runCredentialHelper(name: string, registry: string): Promise<Credential
     new ImageError("denied", `Cannot get credentials for ${registry}: ${why}`);
   return new Promise((resolve, reject) => {
     const child = execFile(program, ["get"], { timeout: HELPER_MS_MAX }, (error, output) => {
-      // Helpers report missing credentials with this sentence and exit code 1.
+      const found = error ? undefined : parseHelperOutput(output);
+      // Helpers report missing credentials with an empty secret, or with a sentence and exit code 1.
+      if (found) return resolve(found.password === "" ? undefined : found);
       if (/credentials not found/i.test(output)) return resolve(undefined);
       if (error) return reject(deniedError(`${program}: ${error.message.trim()}`));
-      const found = parseHelperOutput(output);
-      if (found) return resolve(found);
       reject(deniedError(`${program} does not print "Username" and "Secret" as JSON`));
     });
     // If the program does not exist, the callback gets the error.

@@ -54,3 +54,28 @@ it.each([
     message: `${host} ${text}`,
   });
 });
+
+it.each([
+  ['{"token":"a\\/b\\u003d"}', "Bearer a/b="],
+  ['{"\\u0074oken":"a"}', "Bearer a"],
+  ['\uFEFF{"token":"a"}', "Bearer a"],
+  ['{"details":{"token":"inner"},"token":"a"}', "Bearer a"],
+  ['{"token":"","access_token":"a"}', "Bearer a"],
+  ['{"token":null,"access_token":"a"}', "Bearer a"],
+  ['{"details":{"token":"inner"}}', "answers without a token"],
+  ['<p>"token": "a"</p>', "answers without a token"],
+  ['{"token":"a\\r\\nb"}', "answers with a token that no header can hold"],
+])("reads the token server's answer %s as JSON", async (answer, outcome) => {
+  const host = await serve(({ url, headers }, response) => {
+    const challenge = { "www-authenticate": `Bearer realm="http://${headers.host}/token"` };
+    const errors = [{ message: headers.authorization }];
+    if (url?.startsWith("/token")) response.end(answer);
+    else if (!headers.authorization) response.writeHead(401, challenge).end();
+    else response.writeHead(404).end(JSON.stringify({ errors }));
+  });
+  const client = new HttpClient();
+  onTestFinished(() => client.close());
+  const endpoint = { host, protocol: "http:", path: "", isInsecure: true } as const;
+  const registry = new RegistryClient(endpoint, { http: client, credentials: undefined });
+  await expect(registry.fetchManifest("shop", "1")).rejects.toThrow(outcome);
+});
