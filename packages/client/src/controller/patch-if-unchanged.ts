@@ -4,6 +4,7 @@ import type { ObjectClient } from "../object-client.ts";
 export interface ObjectChanges {
   readonly metadata?: {
     readonly annotations?: Readonly<Record<string, string | null>>;
+    readonly labels?: Readonly<Record<string, string | null>>;
     readonly finalizers?: readonly string[];
     readonly ownerReferences?: readonly unknown[];
   };

@@ -43,6 +43,16 @@ export function revisionOf({ metadata }: Pod): string | undefined {
   return metadata.labels?.[REVISION_LABEL];
 }
 
+/** The labels by which a service can select one pod. */
+export function identityLabels(set: StatefulSet, ordinal: number): Record<string, string> {
+  return { [POD_NAME_LABEL]: podNameOf(set, ordinal), [POD_INDEX_LABEL]: String(ordinal) };
+}
+
+/** The label with the index does not count, as in Kubernetes: old pods lack it. */
+export function hasIdentity({ metadata }: Stored<Pod>): boolean {
+  return metadata.labels?.[POD_NAME_LABEL] === metadata.name;
+}
+
 /** Builds the pod with this ordinal from the template in the revision. */
 export function podOf(
   set: StatefulSet,
@@ -55,8 +65,7 @@ export function podOf(
   const { metadata, spec = { containers: [] } } = templateOf(revision);
   const labels = {
     ...metadata?.labels,
-    [POD_NAME_LABEL]: name,
-    [POD_INDEX_LABEL]: String(ordinal),
+    ...identityLabels(set, ordinal),
     [REVISION_LABEL]: revision.metadata.name,
   };
   const subdomain = set.spec?.serviceName;

@@ -24,7 +24,7 @@ import {
 } from "@sagong/api/types";
 import { isBeingDeleted } from "@sagong/client/controller";
 import type { ControllerAddOns } from "../add-ons.ts";
-import { firstOrdinalOf, ordinalOf, revisionOf } from "./identity.ts";
+import { firstOrdinalOf, hasIdentity, ordinalOf, revisionOf } from "./identity.ts";
 
 export interface StatefulSetObservation {
   readonly set: StatefulSet;
@@ -48,7 +48,14 @@ export interface StatefulSetChange {
   readonly remove: readonly Stored<Pod>[];
 }
 
-export interface StatefulSetPlan extends StatefulSetChange {
+export interface StatefulSetRepairs {
+  /** Pods that get the labels of their identity back. */
+  readonly relabel: readonly Replica[];
+  /** Pods that wait, perhaps for a claim that somebody has deleted. */
+  readonly pending: readonly Replica[];
+}
+
+export interface StatefulSetPlan extends StatefulSetChange, StatefulSetRepairs {
   readonly status: StatefulSetStatus;
   /** Time at which to plan again, unless something changes earlier. */
   readonly wakeAtMs: number | undefined;
@@ -66,6 +73,7 @@ export function planStatefulSet(observation: StatefulSetObservation): StatefulSe
   const change = isParallel ? planParallel(members) : planOrderedReady(members);
   return {
     ...change,
+    ...planRepairs(members, isParallel),
     status: statusOf(observation, availability),
     wakeAtMs: nextAvailableAtMs(pods, availability),
   };
@@ -144,6 +152,19 @@ function planParallel(members: Replicas): StatefulSetChange {
     ...selectPodsToUpdate(members),
   ]);
   return { create, remove: [...remove].slice(0, MAX_AT_ONCE) };
+}
+
+/** An ordered set looks no further than its first pod that is missing or unavailable. */
+function planRepairs({ first, byOrdinal }: Replicas, isParallel: boolean): StatefulSetRepairs {
+  let blocking = isParallel ? Number.POSITIVE_INFINITY : first;
+  while (byOrdinal.get(blocking)?.isWell) blocking++;
+  const live = [...byOrdinal.values()].filter(({ pod }) => !isBeingDeleted(pod) && !hasEnded(pod));
+  return {
+    relabel: live.filter(({ ordinal, pod }) => ordinal < blocking && !hasIdentity(pod)),
+    pending: live.filter(
+      ({ ordinal, pod }) => ordinal <= blocking && pod.status?.phase === "Pending",
+    ),
+  };
 }
 
 function nonTerminatingPods(members: readonly Replica[]): readonly Stored<Pod>[] {

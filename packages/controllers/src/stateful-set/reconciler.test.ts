@@ -114,6 +114,49 @@ describe("StatefulSetController", () => {
     expect(await describeActivePods()).toEqual(["db-0 i:1", "db-1 i:1"]);
   });
 
+  it.each([
+    ["OrderedReady", null],
+    ["Parallel", "db-0"],
+  ])(
+    "with %s, restores the labels of a pod whose name label becomes %s",
+    async (podManagementPolicy, name) => {
+      await openCluster();
+      await createStatefulSet({ podManagementPolicy });
+      await runNodesUntil(["db-0 i:1", "db-1 i:1"]);
+      const key = { ...KEY, name: "db-1" };
+      const { uid, labels } = (await cluster.client.get(PODS, key)).metadata;
+      const edit = {
+        "statefulset.kubernetes.io/pod-name": name,
+        "apps.kubernetes.io/pod-index": null,
+        own: "x",
+      };
+      await cluster.client.patch(PODS, key, { metadata: { labels: edit } }, { type: "merge" });
+      await cluster.elapse(1_000);
+      expect((await cluster.client.get(PODS, key)).metadata).toMatchObject({
+        uid,
+        labels: { ...labels, own: "x" },
+      });
+    },
+  );
+
+  it("creates the claim of a pending pod again", async () => {
+    await openCluster();
+    await createStatefulSet(CLAIMS);
+    await cluster.elapse(1_000);
+    const key = { ...KEY, name: "data-db-0" };
+    await cluster.client.patch(
+      PERSISTENT_VOLUME_CLAIMS,
+      key,
+      { metadata: { finalizers: null } },
+      { type: "merge" },
+    );
+    await cluster.client.delete(PERSISTENT_VOLUME_CLAIMS, key);
+    await cluster.elapse(1_000);
+    await change({ minReadySeconds: 1 });
+    await cluster.elapse(1_000);
+    expect((await claims()).map(({ metadata }) => metadata.name)).toEqual([key.name]);
+  });
+
   it("creates a claim for each pod, and keeps it when the pod is deleted", async () => {
     await openCluster();
     await createStatefulSet(CLAIMS);

@@ -2,13 +2,15 @@
  * Carries out stateful set plans: maintains revisions and claims, creates and deletes pods, and
  * writes the status.
  */
-import { STATEFUL_SETS, type Stored } from "@sagong/api";
+import { isApiError, PODS, STATEFUL_SETS, type Stored } from "@sagong/api";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
+import { errorText } from "@sagong/base";
 import {
   type ControllerContext,
   type EventRecorder,
   isBeingDeleted,
   keepObservedGeneration,
+  patchIfUnchanged,
   PodControl,
   QueueController,
   RevisionHistory,
@@ -16,8 +18,13 @@ import {
 } from "@sagong/client/controller";
 import type { ControllerAddOns } from "../add-ons.ts";
 import { ClaimControl } from "./claim-control.ts";
-import { ordinalOf, podOf, revisionOf } from "./identity.ts";
-import { type NumberedPod, planStatefulSet, type StatefulSetChange } from "./plan.ts";
+import { identityLabels, ordinalOf, podOf, revisionOf } from "./identity.ts";
+import {
+  type NumberedPod,
+  planStatefulSet,
+  type StatefulSetChange,
+  type StatefulSetRepairs,
+} from "./plan.ts";
 import { ReplacementDelay } from "./successor-delay.ts";
 
 /** Time until the next check whether a terminating claim is gone. */
@@ -89,10 +96,29 @@ export class StatefulSetController extends QueueController {
     if (successorMs > 0) this.queue.addAfter(key, successorMs);
     const change = successorMs > 0 ? { ...plan, create: [] } : plan;
     if (!(await this.#applyPodChanges(set, change))) this.queue.addAfter(key, CLAIM_RETRY_MS);
+    await this.#repairPods(set, plan);
     const live = [current.metadata.name, ...pods.map(revisionOf)].filter(
       (name) => name !== undefined,
     );
     await this.#history.truncate(set, revisions, new Set(live));
+  }
+
+  async #repairPods(
+    set: Stored<StatefulSet>,
+    { relabel, pending }: StatefulSetRepairs,
+  ): Promise<void> {
+    for (const { ordinal } of pending) await this.#claims.prepare(set, ordinal);
+    for (const { ordinal, pod } of relabel) {
+      const metadata = { labels: identityLabels(set, ordinal) };
+      try {
+        await patchIfUnchanged(this.context.client, PODS, pod, { metadata });
+        this.#pods.recordEvent(set, "SuccessfulUpdate", `Updated pod: ${pod.metadata.name}`);
+      } catch (error) {
+        if (isApiError(error, "NotFound", "Conflict")) continue; // That change triggers the next run.
+        this.#pods.recordEvent(set, "FailedUpdate", `Error updating: ${errorText(error)}`);
+        throw error;
+      }
+    }
   }
 
   /** Creates and deletes pods. Returns false if a pod must wait for a claim. */
