@@ -26,6 +26,7 @@ export { type Random, randomBelow, randomFraction, randomId, seededRandom } from
 // Ports
 export { browserPortOf } from "./browser-port.ts";
 // Bytes
+export { describeLostBytes } from "./describe-lost-bytes.ts";
 export { hashText } from "./hash-text.ts";
 export { BoundedMap } from "./bounded-map.ts";
 export {

@@ -1,7 +1,7 @@
 /** Connects a command to the signals, streams and exit code of the process. */
 import { setDefaultAutoSelectFamilyAttemptTimeout } from "node:net";
 import { isatty } from "node:tty";
-import { errorText, hasCode } from "@sagong/base";
+import { describeLostBytes, errorText, hasCode } from "@sagong/base";
 import { CONNECT_OPTIONS, exitWithNpm } from "@sagong/base/real";
 import {
   type Command,
@@ -78,6 +78,12 @@ export function connectProcess(): ConnectedProcess {
     io,
     stop,
     runCommand: async (command, args, activity) => {
+      const refusal = findLostBytes(args);
+      if (refusal !== undefined) {
+        printError(io, `sagong: ${refusal}`);
+        process.exitCode = EXIT_FAILURE;
+        return;
+      }
       const shown = activity === undefined ? undefined : io.statusLine?.begin(activity);
       process.exitCode = await command(args, io).catch((error: unknown) => crash(io, error));
       shown?.end();
@@ -88,6 +94,20 @@ export function connectProcess(): ConnectedProcess {
 
 export function isSupervisedProcess(): boolean {
   return process.env["SAGONG_SUPERVISED"] !== undefined;
+}
+
+/** Variables that hold settings. Commands that read other variables check them when they do. */
+const SETTING = /^(?:AWS_|COMPOSE_|DOCKER_|ETCD|KUBE|SAGONG_)/;
+
+function findLostBytes(args: readonly string[]): string | undefined {
+  for (const [at, word] of args.entries()) {
+    const reason = describeLostBytes(`argument ${at + 1} after the command`, word);
+    if (reason) return `${reason}. Pass such data in a file or on standard input`;
+  }
+  return Object.keys(process.env)
+    .filter((name) => SETTING.test(name))
+    .map((name) => describeLostBytes(`the variable ${name}`, process.env[name]))
+    .find((reason) => reason !== undefined);
 }
 
 /**

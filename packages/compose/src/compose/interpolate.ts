@@ -3,6 +3,7 @@
  * operators `:-`, `-`, `:+`, `+`, `:?` and `?`. The text after an operator may also contain
  * variables. `$$` is a literal dollar sign.
  */
+import { describeLostBytes } from "@sagong/base";
 import { ImportError } from "../source/import-error.ts";
 import type { Remarks } from "../source/remarks.ts";
 import { memberPath } from "../source/fields.ts";
@@ -13,7 +14,10 @@ export type Variables = Readonly<Record<string, string | undefined>>;
 
 /** The value of a variable, ignoring inherited properties of JavaScript objects. */
 export function variableOf(variables: Variables, name: string): string | undefined {
-  return Object.hasOwn(variables, name) ? variables[name] : undefined;
+  const value = Object.hasOwn(variables, name) ? variables[name] : undefined;
+  const refusal = describeLostBytes(`the variable ${name}`, value);
+  if (refusal) throw new ImportError(refusal);
+  return value;
 }
 
 /**

@@ -14,6 +14,7 @@ import { Fields } from "../source/fields.ts";
 import { ImportError } from "../source/import-error.ts";
 import { isSourceList, isSourceMap } from "../source/source-tree.ts";
 import type { DataSet, Workload } from "../workload.ts";
+import { variableOf } from "./interpolate.ts";
 import type { ComposeContext } from "./compose-context.ts";
 import { reportMisspelledKeys } from "./service-production.ts";
 
@@ -93,7 +94,7 @@ function credentialsOf(
 ): Readonly<Record<string, string>> {
   const entries = environment.keys.map((name) => {
     if (BACKUP_CREDENTIALS.some((known) => known === name))
-      return [name, environment.text(name) ?? variables[name] ?? ""] as const;
+      return [name, environment.text(name) ?? variableOf(variables, name) ?? ""] as const;
     const expected = BACKUP_CREDENTIALS.join(", ");
     throw new ImportError(`${environment.at(name)} is not allowed, expected one of ${expected}`);
   });

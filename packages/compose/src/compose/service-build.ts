@@ -12,6 +12,7 @@ import { ImportError } from "../source/import-error.ts";
 import { sizeBytes } from "../source/quantities.ts";
 import { isSecretValue } from "../source/secret-values.ts";
 import { entryOf, isSourceMap } from "../source/source-tree.ts";
+import { variableOf } from "./interpolate.ts";
 import { SERVICE_PREFIX } from "./canonical-build.ts";
 import type { ComposeContext, NamedService } from "./compose-context.ts";
 
@@ -100,7 +101,7 @@ function readBuild(
 
 function argumentsOf(build: Fields, { project }: ComposeContext): readonly BuildArgument[] {
   return Object.entries(build.pairs("args")).map(([name, given]) => {
-    const value = given ?? project.variables[name];
+    const value = given ?? variableOf(project.variables, name);
     return { name, value, isSecret: isSecretValue(name, value ?? "") };
   });
 }
@@ -168,7 +169,7 @@ function secretsOf(build: Fields, { project, remarks }: ComposeContext): readonl
     const file = secret.text("file");
     if (file !== undefined) return [{ id, file }];
     const variable = secret.text("environment");
-    const value = variable === undefined ? undefined : project.variables[variable];
+    const value = variable === undefined ? undefined : variableOf(project.variables, variable);
     if (value !== undefined) return [{ id, value }];
     const why = variable === undefined ? "it has no file or environment" : `${variable} is not set`;
     remarks.addWarning(reference.path, `the build does not get the secret ${source}: ${why}`);

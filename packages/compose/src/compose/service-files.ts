@@ -7,6 +7,7 @@ import { isEnvFileName } from "../source/secret-values.ts";
 import type { FileAccess } from "../source/source-files.ts";
 import { entryOf } from "../source/source-tree.ts";
 import type { DataSet, Mount, Storage } from "../workload.ts";
+import { variableOf } from "./interpolate.ts";
 import { entriesOf } from "./canonical-service.ts";
 import type { ComposeContext } from "./compose-context.ts";
 import { externalName } from "./project-volumes.ts";
@@ -135,7 +136,8 @@ function projectData(
   const file = data.text("file");
   const variable = data.text("environment");
   const content =
-    data.text("content") ?? (variable === undefined ? undefined : project.variables[variable]);
+    data.text("content") ??
+    (variable === undefined ? undefined : variableOf(project.variables, variable));
   data.reportUnreadFields(UNSUPPORTED_FIELDS);
   if (content !== undefined) return { name, isSecret, entries: { [dataKey(source)]: content } };
   const kind = file === undefined ? undefined : files.kindOf(file);

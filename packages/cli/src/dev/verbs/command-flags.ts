@@ -1,5 +1,7 @@
 /** The flags that `exec` and `run` have in common. */
+import { describeLostBytes } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
+import { CommandError } from "@sagong/client/session";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 import type { ProjectFlags } from "./project-flags.ts";
 
@@ -48,6 +50,8 @@ export function variablesOf(
     env.flatMap((text) => {
       const [name = "", ...rest] = text.split("=");
       const value = rest.length > 0 ? rest.join("=") : io.env[name];
+      const refusal = describeLostBytes(`the variable ${name}`, value);
+      if (refusal) throw new CommandError(refusal);
       return value === undefined ? [] : [[name, value] as const];
     }),
   );

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { HIDDEN } from "@sagong/api";
-import { hasCode } from "@sagong/base";
+import { describeLostBytes, hasCode } from "@sagong/base";
 import type { Io } from "@sagong/base/terminal";
 import { decodeText } from "@sagong/base/text-file";
 import { CommandError } from "@sagong/client/session";
@@ -104,6 +104,9 @@ function parseEnvFile(
       throw new CommandError(
         `${path}, line ${at + 1}: expected KEY=value, with a key without spaces`,
       );
-    return [[key, split < 0 ? (env[key] ?? "") : trimmed.slice(split + 1)] as const];
+    if (split >= 0) return [[key, trimmed.slice(split + 1)] as const];
+    const refusal = describeLostBytes(`the variable ${key}`, env[key]);
+    if (refusal) throw new CommandError(refusal);
+    return [[key, env[key] ?? ""] as const];
   });
 }
