@@ -21,6 +21,7 @@ await runNamedScript("verify", {
   "compare-charts": "charts and their examples on kube-apiserver and on ours (Linux, root)",
   "compare-compose": "generated or given Compose projects with docker-compose config and with us",
   "compare-etcd": "random calls on etcd and on our store, with restarts and restores",
+  "compare-etcdctl": "generated histories of commands with etcdctl and with sagong kv",
   "move-from-etcd":
     "a running kube-apiserver moves from etcd to our store, with a writer and watchers",
   "replace-etcd":

@@ -1,12 +1,21 @@
 /**
  * Runs the same commands with `sagong kv` and with the real etcdctl, against a Sagong member and
- * against etcd. Both must print the same bytes and return the same exit code. Skipped if etcd and
- * etcdctl are not installed, except in CI.
+ * against etcd. Both must print the same bytes and return the same exit code. The tables also
+ * compare standard error. `npm run verify -- compare-etcdctl` runs more of the generated histories.
  */
-import { execFile, spawnSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Outcome, start, startEtcd, startMember, type TestStore } from "./kv-stores.ts";
+import { HistoryComparer, minorReleaseOf } from "./kv-histories/compare-history.ts";
+import { comparableOutput } from "./kv-histories/kept-differences.ts";
+import {
+  type Outcome,
+  runEtcdctl,
+  start,
+  startEtcd,
+  startMember,
+  type TestStore,
+} from "./kv-stores.ts";
 
 interface ComparisonCase {
   /**
@@ -228,6 +237,8 @@ const isInstalled = [
   ["etcdctl", "version"],
   ["etcd", "--version"],
 ].every(([program = "", word = ""]) => spawnSync(program, [word]).status === 0);
+const minor = isInstalled ? await minorReleaseOf("etcdctl") : 0;
+const HISTORIES = 30;
 const inCi = process.env["CI"] === "true";
 
 describe.skipIf(!isInstalled && !inCi)(
@@ -244,6 +255,13 @@ describe.skipIf(!isInstalled && !inCi)(
       const typist = new CommandComparer(stores[0]?.endpoint ?? "");
       expect(await typist.differences({ reads: REFUSED })).toEqual([]);
     });
+
+    it("stores and prints the same in generated histories", async () => {
+      await using comparer = await HistoryComparer.start("etcdctl");
+      const first = Number(process.env["TEST_SEED"] ?? 1) * HISTORIES;
+      for (let seed = first; seed < first + HISTORIES; seed++)
+        expect(await comparer.compare(seed)).toBeUndefined();
+    }, 180_000);
 
     it.each(Object.entries(TABLE))(
       "prints the same output for %s, against either store",
@@ -292,8 +310,8 @@ class CommandComparer {
     if (undone && undone.code !== 0) throw new Error(`${undo} failed: ${undone.err}`);
     const ours = await this.#sagong(line);
     return [
-      { line, ...withoutNumbers(ours) },
-      { line, ...withoutNumbers(theirs) },
+      { line, ...withoutNumbers(line, ours) },
+      { line, ...withoutNumbers(line, theirs) },
     ];
   }
 
@@ -301,8 +319,8 @@ class CommandComparer {
   async #compareRead(line: string, attemptsLeft = 2): Promise<Pair> {
     const [ours, theirs] = await Promise.all([this.#sagong(line), this.#etcdctl(line)]);
     const pair: Pair = [
-      { line, ...normalizeOutcome(ours) },
-      { line, ...normalizeOutcome(theirs) },
+      { line, ...normalizeOutcome(line, ours) },
+      { line, ...normalizeOutcome(line, theirs) },
     ];
     if (isDeepStrictEqual(...pair) || attemptsLeft === 0) return pair;
     return await this.#compareRead(line, attemptsLeft - 1);
@@ -315,17 +333,7 @@ class CommandComparer {
 
   async #etcdctl(line: string): Promise<Outcome> {
     const { args, input } = await this.#parse(line);
-    return await new Promise((resolve) => {
-      const env = { ...process.env, ...this.#environment };
-      // Some commands wait forever if the store is gone.
-      const options = { env, encoding: "latin1", timeout: 25_000 } as const;
-      const child = execFile("etcdctl", args, options, (_error, out, err) =>
-        resolve({ code: child.exitCode ?? -1, out, err }),
-      );
-      // The process may end before it reads its input.
-      child.stdin?.on("error", () => undefined);
-      child.stdin?.end(input);
-    });
+    return await runEtcdctl("etcdctl", args, { input, env: this.#environment });
   }
 
   async #parse(line: string): Promise<CommandInput> {
@@ -353,20 +361,18 @@ interface CommandInput {
   readonly input: string;
 }
 
-/** Removes etcdctl's log lines, durations, and the field that etcdctl does not know. */
-function normalizeOutcome({ code, out, err }: Outcome): Outcome {
+/** Removes etcdctl's log lines, and what differs between two runs or on purpose. */
+function normalizeOutcome(line: string, { code, out, err }: Outcome): Outcome {
   return {
     code,
-    out: out
-      .replaceAll(/"took":"[^"]*"|"Took" : \S+|took = \S+/g, "TOOK")
-      .replaceAll(/,"sagongVersion":"[^"]*"/g, ""),
+    out: comparableOutput(out, line, minor),
     err: err.replaceAll(/^\{"level":.*\n/gm, "").replaceAll(/^Run 'etcdctl .*\n/gm, ""),
   };
 }
 
 /** Also removes numbers that differ between two writes: revisions and ids of new objects. */
-function withoutNumbers(outcome: Outcome): Outcome {
-  const { code, out, err } = normalizeOutcome(outcome);
+function withoutNumbers(line: string, outcome: Outcome): Outcome {
+  const { code, out, err } = normalizeOutcome(line, outcome);
   return {
     code,
     out: out

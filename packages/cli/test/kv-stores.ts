@@ -1,12 +1,12 @@
 /** Stores and command runs for tests of `sagong kv`: a Sagong member in this process, or the original etcd. */
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { encodeUtf8, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import type { Io } from "@sagong/base/terminal";
+import { escapedOutput, type Io } from "@sagong/base/terminal";
 import { freePort } from "@sagong/base/testing";
 import { startStore, STORE_DEFAULTS } from "@sagong/kv";
 import { vi } from "vitest";
@@ -18,8 +18,9 @@ export interface TestStore {
   close(): Promise<void>;
 }
 
-export async function startMember(): Promise<TestStore> {
-  const dir = await mkdtemp(join(tmpdir(), "sagong-kv-cli-"));
+/** All members have the same id, and the same id of their cluster. */
+export async function startMember(parent: string = tmpdir()): Promise<TestStore> {
+  const dir = await mkdtemp(join(parent, "sagong-kv-cli-"));
   const port = await freePort();
   const endpoint = `127.0.0.1:${port}`;
   const client = { text: `http://${endpoint}`, host: "127.0.0.1", port };
@@ -39,6 +40,7 @@ export async function startMember(): Promise<TestStore> {
       initialClusterToken: "test",
       heartbeatIntervalMs: 50,
       electionTimeoutMs: 250,
+      bcryptCost: 4,
       logLevel: "error",
     },
     { clock: realClock(), logger: silentLogger, randomSeed: 1 },
@@ -96,6 +98,8 @@ export interface Outcome {
 
 export interface RunOptions {
   readonly input?: string | Uint8Array;
+  /** Whether standard input stays open after `input`. */
+  readonly holdsInput?: boolean;
   readonly env?: Io["env"];
   readonly terminal?: Io["terminal"];
 }
@@ -111,23 +115,24 @@ export interface RunningCommand {
 /** Starts a command. Its output is a latin1 byte string, so that no byte is lost. */
 export function start(
   args: readonly string[],
-  { input = "", env = {}, terminal }: RunOptions = {},
+  { input = "", holdsInput = false, env = {}, terminal }: RunOptions = {},
 ): RunningCommand {
   const stop = new AbortController();
   let out = "";
   let err = "";
   const waiting = new Map<string, () => void>();
-  const write = (bytes: Uint8Array): void => {
-    out += Buffer.from(bytes).toString("latin1");
+  const write = (chunk: string | Uint8Array): void => {
+    out += Buffer.from(chunk).toString("latin1");
     for (const [text, done] of waiting) if (out.includes(text)) done();
   };
+  const pipe = escapedOutput({ write, isTerminal: false });
   const io: Io = {
-    out: (text) => write(encodeUtf8(text)),
-    outBytes: write,
+    out: pipe.text,
+    outBytes: pipe.bytes,
     err: (text) => (err += text),
     env,
     terminal,
-    stdin: chunksOf(typeof input === "string" ? encodeUtf8(input) : input),
+    stdin: chunksOf(typeof input === "string" ? encodeUtf8(input) : input, holdsInput),
     program: [""],
     isTerminal: false,
     columns: undefined,
@@ -144,9 +149,31 @@ export function start(
   };
 }
 
+/** Like `start()`, for the original program at the path `etcdctl`. */
+export function runEtcdctl(
+  etcdctl: string,
+  args: readonly string[],
+  { input = "", holdsInput = false, env = {} }: RunOptions,
+): Promise<Outcome> {
+  return new Promise((resolve, reject) => {
+    // Some commands wait forever if the store is gone.
+    const options = { encoding: "latin1", timeout: 60_000 } as const;
+    const all = { PATH: process.env["PATH"], GOMAXPROCS: "1", ...env };
+    const child = execFile(etcdctl, args, { ...options, env: all }, (error, out, err) =>
+      child.exitCode === null || child.exitCode < 0
+        ? reject(error)
+        : resolve({ code: child.exitCode, out, err }),
+    );
+    // The process may end before it reads its input.
+    child.stdin?.on("error", () => undefined);
+    child.stdin?.[holdsInput ? "write" : "end"](input);
+  });
+}
+
 /** Two chunks, because a pipe may split its data anywhere. */
-async function* chunksOf(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+async function* chunksOf(bytes: Uint8Array, staysOpen: boolean): AsyncGenerator<Uint8Array> {
   const middle = Math.floor(bytes.length / 2);
   yield await Promise.resolve(bytes.subarray(0, middle));
   yield bytes.subarray(middle);
+  if (staysOpen) await Promise.withResolvers().promise;
 }

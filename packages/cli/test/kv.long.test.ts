@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { concatBytes, encodeUtf8 } from "@sagong/base";
 import { freePort } from "@sagong/base/testing";
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { kvCommand } from "../src/kv/kv-command.ts";
 import {
   type Outcome,
@@ -193,6 +193,55 @@ describe("sagong kv", () => {
     server.close();
   });
 
+  it("names the endpoints and the cause if the time runs out", async () => {
+    const port = await freePort();
+    const silent = createServer((socket) => socket.resume()).listen(port, "127.0.0.1");
+    onTestFinished(() => void silent.close());
+    const gone = `127.0.0.1:${await freePort()}`;
+    const flags = ["--endpoints", gone, `--endpoints=127.0.0.1:${port},`, "--command-timeout=1s"];
+    expect(await sagong(["get", "a", ...flags])).toEqual({
+      code: 1,
+      out: "",
+      err: `Error: context deadline exceeded: no answer from http://${gone} (cannot connect: connect ECONNREFUSED ${gone}), http://127.0.0.1:${port}\n`,
+    });
+  });
+
+  it("adds up repeated --endpoints, which replace those of the environment", async () => {
+    const lists = ["--endpoints", `${endpoint},`, "--endpoints", ` http://${endpoint}`];
+    const { out } = await sagong(["endpoint", "hashkv", ...lists]);
+    expect(out.match(/^[^,\n]+/gm)).toEqual([endpoint, `http://${endpoint}`]);
+  });
+
+  it("txn keeps the byte 0xa0, which is no white space in UTF-8", async () => {
+    await sagong(["txn"], { input: "\nput voilà déjà\n\n\n" });
+    const { out } = await sagong(["get", "voilà"]);
+    expect(Buffer.from(out, "latin1").toString()).toBe("voilà\ndéjà\n");
+  });
+
+  it.each([
+    ["user add ann --interactive=false", "the password"],
+    ["user add ann", "the typed text"],
+    ["watch -i", "the command of a watch"],
+  ])("%s refuses input that is not UTF-8", async (line, subject) => {
+    const input = Buffer.from("watch a -- echo caf\xe9\n", "latin1");
+    const terminal = { setRaw: () => {}, onSize: () => {} };
+    const err = expect.stringContaining(`${subject} has bytes of another encoding, expected UTF-8`);
+    expect(await sagong(line.split(" "), { input, terminal })).toMatchObject({ code: 3, err });
+  });
+
+  it("sends the token of --auth-jwt-token, and reports an invalid one at once", async () => {
+    const root = "--user=root:secret";
+    await sagong(["user", "add", "root:secret"]);
+    await sagong(["auth", "enable"]);
+    onTestFinished(async () => void (await sagong(["auth", "disable", root])));
+    const body = JSON.stringify({ name: "root", password: "secret" });
+    const login = await fetch(`http://${endpoint}/v3/auth/authenticate`, { method: "POST", body });
+    const { token } = (await login.json()) as { token: string };
+    expect(await sagong(["get", "a", "--auth-jwt-token", token])).toMatchObject({ out: "a\n1\n" });
+    const refused = await sagong(["get", "a", "--stream", "--auth-jwt-token=x"]);
+    expect(refused).toEqual({ code: 1, out: "", err: "Error: etcdserver: invalid auth token\n" });
+  });
+
   it("endpoint commands query each endpoint separately, and name the endpoints that fail", async () => {
     const gone = `127.0.0.1:${await freePort()}`;
     const env = { ETCDCTL_ENDPOINTS: `${gone},${endpoint}` };
@@ -205,7 +254,7 @@ describe("sagong kv", () => {
     expect(health.out).toMatch(`${endpoint} is healthy: successfully committed proposal: took = `);
     expect(health.err).toMatch(/^\S+ is unhealthy: .+\nError: unhealthy cluster\n$/);
     const all = await sagong(["endpoint", "hashkv", "--cluster", ...flags], { env });
-    expect(all.out).toMatch(new RegExp(`^http://${endpoint}, \\d+\n$`));
+    expect(all.out).toMatch(new RegExp(`^http://${endpoint}, \\d+, \\d+\n$`));
   });
 
   it("lock runs a command while it holds the lock, and returns its exit code", async () => {
@@ -281,6 +330,10 @@ describe("sagong kv command line", () => {
     [["--cert", "x", "get", "a"], 128, '--cert is "x" and --key is "", expected both or neither'],
     [["--cacert", "/none", "get", "a"], 1, "cannot read --cacert: ENOENT"],
     [["--max-recv-bytes=-1", "get", "a"], 128, "--max-recv-bytes is -1, expected 0 or more"],
+    [["--endpoints=,", "get", "a"], 2, '--endpoints is ",", expected at least one'],
+    [["--cacert=", "get", "a"], 128, "empty string is passed to --cacert option"],
+    [["watch", "a", "--"], 128, "found separator --, but no commands"],
+    [["snapshot", "save", "/dev/null/a.db"], 5, "ENOTDIR"],
     [["make-mirror", "a:b:1"], 128, '<endpoint> has "a:b:1", expected host:port'],
   ])("rejects %j with a one-sentence error", async (args, code, sentence) => {
     const outcome = await sagong(args);

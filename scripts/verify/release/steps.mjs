@@ -118,6 +118,12 @@ export const STEPS = [
     command: `${VERIFY} compare-etcd --etcd "$ETCD" --calls 100000 --seed 1`,
   },
   {
+    name: "compare-etcdctl",
+    checks: "the same keys, output and exit codes as etcdctl in generated histories",
+    minutes: 12,
+    command: `${VERIFY} compare-etcdctl --etcdctl "$ETCD"ctl --seed 1`,
+  },
+  {
     name: "chaos",
     checks: "real members under faults",
     minutes: 21,

@@ -9,7 +9,7 @@ import type { Io } from "@sagong/base/terminal";
 import { CommandError, type ConnectionFlags, type Session } from "@sagong/client/session";
 import type { StoreChoice } from "@sagong/console";
 import type { Option } from "commander";
-import { connectionOptions, credentialsOf } from "../kv/connection.ts";
+import { connectionOptions, credentialsOf, parseEndpoints } from "../kv/connection.ts";
 import { KvError } from "../kv/kv-error.ts";
 import { storeAccessIn } from "../kv/local-cluster.ts";
 import { askPassword } from "../kv/password-prompt.ts";
@@ -78,7 +78,7 @@ export async function chooseStore(
 }
 
 async function storeFromFlags(endpoints: string, flags: StoreFlags, io: Io): Promise<StoreChoice> {
-  const list = endpoints.split(",").map((endpoint) => endpoint.trim());
+  const list = parseEndpoints(endpoints);
   const connection = await connectionOptions(list, { ...flags, insecureTransport: true });
   const user = await credentialsOf(flags, () =>
     askPassword({ io, input: new StandardInput(io.stdin, io.signal) }, "Password: "),

@@ -38,6 +38,14 @@ export async function connectionOptions(
   };
 }
 
+/** Splits a list of endpoints. Empty entries are skipped, because loops leave a last comma. */
+export function parseEndpoints(list: string, name: string = "--endpoints"): readonly string[] {
+  const endpoints = list.split(",").flatMap((endpoint) => endpoint.trim() || []);
+  if (endpoints.length > 0) return endpoints;
+  const message = `${name} is ${JSON.stringify(list)}, expected at least one host:port or URL`;
+  throw new KvError(KV_EXIT.badConnection, message);
+}
+
 export function timeoutsOf(flags: GlobalFlags): NonNullable<EtcdClientOptions["patience"]> {
   const commandMs = parseDurationFlag("command-timeout", flags.commandTimeout);
   return {

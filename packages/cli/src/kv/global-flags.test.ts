@@ -32,7 +32,11 @@ describe("normalizeArguments", () => {
       "--",
       "--prefix=t",
     ]);
-    expect(normalize(["get", "-w=json", "--rev=3"])).toEqual(["get", "-w", "json", "--rev", "3"]);
+    expect(normalize(["get", "-w=json", "--rev=3"])).toEqual([
+      "get",
+      "--write-out=json",
+      "--rev=3",
+    ]);
     expect(() => normalize(["get", "--prefix=maybe"])).toThrow(
       'invalid argument "maybe" for "--prefix" flag: ' +
         'strconv.ParseBool: parsing "maybe": invalid syntax',
@@ -50,17 +54,11 @@ describe("normalizeArguments", () => {
   });
 
   it("uses the command's definition to tell flags from values, and leaves values unchanged", () => {
-    expect(normalize(["make-mirror", "--prefix=maybe"])).toEqual([
-      "make-mirror",
-      "--prefix",
-      "maybe",
-    ]);
+    expect(normalize(["make-mirror", "--prefix=maybe"])).toEqual(["make-mirror", "--prefix=maybe"]);
     expect(normalize(["--user", "get", "get", "--rev", "--hex=false"])).toEqual([
-      "--user",
+      "--user=get",
       "get",
-      "get",
-      "--rev",
-      "--hex=false",
+      "--rev=--hex=false",
     ]);
   });
 

@@ -26,6 +26,7 @@ export interface ConnectionOptions {
   readonly key?: string;
   readonly user?: string;
   readonly password?: string;
+  readonly authJwtToken?: string;
   readonly debug?: true;
   readonly insecureTransport: boolean;
   readonly insecureSkipTlsVerify?: true;
@@ -51,7 +52,7 @@ export function addConnectionFlags(program: Program, commandTimeout: string): Pr
   program
     .option(
       "--endpoints <list>",
-      "addresses of the members: host:port or URL, comma-separated",
+      "addresses of the members: host:port or URL, comma-separated; may be repeated",
       "127.0.0.1:2379",
     )
     .option(
@@ -64,6 +65,7 @@ export function addConnectionFlags(program: Program, commandTimeout: string): Pr
       "user name, with or without the password; a missing password is asked for",
     )
     .option("--password <password>", "password of --user; --user then contains only the name")
+    .option("--auth-jwt-token <token>", "token that the store accepts, in place of --user")
     .option("--cacert <file>", "certificate authority of the servers")
     .option("--cert <file>", "client certificate")
     .option("--key <file>", "private key of the client certificate")
@@ -108,6 +110,7 @@ export function normalizeArguments(
   const end = args.indexOf("--");
   const flagsEnd = end < 0 ? args.length : end;
   const words: string[] = [...environmentFlags(program, env)];
+  const endpoints: string[] = [];
   let command = program;
   let isOperand = false;
   for (let at = 0; at < flagsEnd; at++) {
@@ -125,8 +128,11 @@ export function normalizeArguments(
       words.push(word);
     } else if (takesValue(option)) {
       // The next word is the value, even if it looks like a flag.
-      words.push(name, value ?? args[++at] ?? "");
-      if (value === undefined && at >= args.length) words.pop();
+      const given = value ?? args[++at];
+      if (given === undefined) return [...words, name];
+      // Typed lists add up. Together they replace the list of the environment.
+      if (name === "--endpoints") endpoints.push(given);
+      words.push(`${option.long}=${name === "--endpoints" ? endpoints.join() : given}`);
     } else {
       setBoolean(words, option, parseBoolean(name, value ?? ""));
     }

@@ -1,6 +1,6 @@
 /**
  * `sagong kv`: the command line client of the store. Commands, flags, outputs and exit codes are
- * those of etcdctl 3.4 to 3.6, so that scripts only have to change the program's name. Errors are
+ * those of etcdctl 3.7, so that scripts only have to change the program's name. Errors are
  * one sentence.
  */
 import type { Io } from "@sagong/base/terminal";
@@ -54,10 +54,10 @@ export function kvCommand(args: readonly string[], io: Io): Promise<number> {
 }
 
 /**
- * Number of words after `--`. Commander drops the first `--`, but `watch` needs to know where it
+ * Number of words after `--`; undefined without it. Commander drops the first `--`, but `watch` needs to know where it
  * was.
  */
-function wordsAfterDashes(args: readonly string[]): number {
+function wordsAfterDashes(args: readonly string[]): number | undefined {
   const at = args.indexOf("--");
-  return at < 0 ? 0 : args.length - at - 1;
+  return at < 0 ? undefined : args.length - at - 1;
 }

@@ -9,7 +9,7 @@ export const KV_EXIT = {
   invalidInput: 3,
   /** The value of a known flag is not supported. */
   unsupported: 4,
-  /** Interrupted by a signal, or a watch that the server ended. */
+  /** Interrupted by a signal, a watch that the server ended, or a snapshot that cannot be written. */
   interrupted: 5,
   /** Arguments are missing, superfluous or invalid. */
   badArguments: 128,

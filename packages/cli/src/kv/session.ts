@@ -20,6 +20,7 @@ import {
   connectionOptions,
   credentialsOf,
   parseDurationFlag,
+  parseEndpoints,
   timeoutsOf,
 } from "./connection.ts";
 import { discoverEndpoints } from "./endpoint-discovery.ts";
@@ -64,6 +65,9 @@ export class Session {
     if (maxResponseBytes < 0) {
       refuseArguments(`--max-recv-bytes is ${maxResponseBytes}, expected 0 or more`);
     }
+    // An unset variable of a script must not turn TLS off.
+    for (const name of ["cacert", "cert", "key"] as const)
+      if (flags[name] === "") refuseArguments(`empty string is passed to --${name} option`);
     this.#options = {
       patience: timeoutsOf(flags),
       ...(maxResponseBytes > 0 ? { maxResponseBytes } : {}),
@@ -142,7 +146,10 @@ export class Session {
 
   /** A client for one member that does not log in. Undefined if no client does. */
   async anonymousClient(endpoint: string): Promise<EtcdClient | undefined> {
-    return this.#flags.user ? await this.connect([endpoint], this.#flags, undefined) : undefined;
+    const { user, authJwtToken } = this.#flags;
+    return user || authJwtToken
+      ? await this.connect([endpoint], this.#flags, undefined)
+      : undefined;
   }
 
   /**
@@ -179,8 +186,10 @@ export class Session {
     endpoints: readonly string[],
     certificates: Partial<WholeStoreAccess> = {},
   ): Promise<EtcdClient> {
-    this.#user ??= credentialsOf(this.#flags, () => askPassword(this, "Password: "));
-    return this.connect(endpoints, { ...this.#flags, ...certificates }, await this.#user);
+    const flags = { ...this.#flags, ...certificates };
+    if (flags.authJwtToken) return this.connect(endpoints, flags, { token: flags.authJwtToken });
+    this.#user ??= credentialsOf(flags, () => askPassword(this, "Password: "));
+    return this.connect(endpoints, flags, await this.#user);
   }
 
   /** Endpoints and certificates for connections outside of the client. */
@@ -192,7 +201,7 @@ export class Session {
   async connect(
     endpoints: readonly string[],
     flags: ConnectionFlags,
-    user: Credentials | undefined,
+    user: EtcdClientOptions["user"],
   ): Promise<EtcdClient> {
     const options = { ...this.#options, ...(await connectionOptions(endpoints, flags)), user };
     const client = createEtcdClient(options, { clock: this.clock });
@@ -212,7 +221,7 @@ export class Session {
 
   async #findEndpoints(): Promise<readonly string[]> {
     const { endpoints, discoverySrv: domain = "", discoverySrvName = "" } = this.#flags;
-    if (domain === "") return endpoints.split(",").map((endpoint) => endpoint.trim());
+    if (domain === "") return parseEndpoints(endpoints);
     const found = await discoverEndpoints({ domain, serviceName: discoverySrvName });
     if (this.#flags.insecureDiscovery) return found;
     return found.filter((endpoint) => {
@@ -230,7 +239,7 @@ interface HeaderOnlyResponse {
 /** The flags as environment variables, without secrets. */
 function settingsText(flags: GlobalFlags): string {
   return Object.entries(flags)
-    .filter(([name]) => name !== "password" && name !== "user")
+    .filter(([name]) => !["password", "user", "authJwtToken"].includes(name))
     .map(([name, value]) => {
       const variable = name.replaceAll(/[A-Z]/g, (letter) => `_${letter}`).toUpperCase();
       return `ETCDCTL_${variable}=${String(value)}\n`;

@@ -1,7 +1,7 @@
 /** Reads standard input for `sagong kv`: completely, by line or by character, until aborted. */
-import { concatBytes, decodeUtf8, encodeUtf8, untilAborted } from "@sagong/base";
+import { concatBytes, encodeUtf8, untilAborted } from "@sagong/base";
 import { KV_EXIT, KvError } from "./kv-error.ts";
-import { toByteString } from "./text/byte-string.ts";
+import { exactText, toByteString } from "./text/byte-string.ts";
 
 /** Maximum size of a value or line. Larger than the request limit of any store. */
 const INPUT_BYTES_MAX = 64 * 1024 ** 2;
@@ -51,14 +51,16 @@ export class StandardInput {
     return undefined;
   }
 
-  /** The next UTF-8 character; undefined at the end of the input. */
+  /** The next character; undefined at the end of the input. Throws `KvError` unless it is UTF-8. */
   async readCharacter(): Promise<string | undefined> {
     for (;;) {
-      const [character] = this.#rest.length === 0 ? [] : decodeUtf8(this.#rest);
-      // A chunk may end within a character. The next chunk completes it.
-      if (character !== undefined && character !== "\uFFFD") {
-        this.#rest = this.#rest.subarray(encodeUtf8(character).length);
-        return character;
+      // A chunk may end within a character. The decoder omits it, and the next chunk completes it.
+      const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+      const [character] = decoder.decode(this.#rest, { stream: true });
+      if (character !== undefined) {
+        const bytes = this.#rest.subarray(0, encodeUtf8(character).length);
+        this.#rest = this.#rest.subarray(bytes.length);
+        return exactText(bytes, "the typed text");
       }
       const chunk = await this.#next();
       if (!chunk) return undefined;

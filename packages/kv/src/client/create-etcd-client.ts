@@ -44,7 +44,7 @@ import {
   type WatchSpec,
 } from "./etcd-client.ts";
 import { ResumingWatch } from "./resuming-watch.ts";
-import { type Credentials, UserChannel } from "./user-channel.ts";
+import { type Credentials, type GivenToken, UserChannel } from "./user-channel.ts";
 
 export interface EtcdClientOptions {
   /** URLs such as `http://host:port`. Either `endpoints` or `channels` is required. */
@@ -53,7 +53,7 @@ export interface EtcdClientOptions {
   readonly channels?: readonly Channel[];
   readonly tls?: ChannelOptions["tls"];
   /** The user for all calls. Default: no user. */
-  readonly user?: Credentials | undefined;
+  readonly user?: Credentials | GivenToken | undefined;
   readonly patience?: ChannelOptions["patience"];
   readonly maxResponseBytes?: number | undefined;
   /** The transport of the channels that are created for `endpoints`. */

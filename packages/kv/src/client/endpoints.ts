@@ -36,6 +36,17 @@ const DEFAULT_TIMEOUT_MS = 10_000;
 const CERTIFICATE_REQUIRED = "alert certificate required";
 const NO_CERTIFICATE = `${NO_CONNECTION}. Last error: the store requires a client certificate, and none was given`;
 
+/** The cause of a call's timeout. */
+export class FailedAttempts extends Error {
+  /** The URLs that were asked, each with its last failure before the timeout. */
+  readonly byEndpoint: ReadonlyMap<string, RpcError | undefined>;
+
+  constructor(byEndpoint: ReadonlyMap<string, RpcError | undefined>) {
+    super(`No answer from ${[...byEndpoint.keys()].join(", ")}`);
+    this.byEndpoint = byEndpoint;
+  }
+}
+
 export class Endpoints {
   readonly #clock: Clock;
   readonly #connect: (endpoint: string) => Channel;
@@ -122,6 +133,7 @@ export class Endpoints {
   ): Promise<T> {
     const deadlineMs = this.#clock.monotonicMs() + (options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
     let mayHaveHappened = false;
+    let failures: Map<string, RpcError | undefined> | undefined;
     for (let attempt = 1; ; attempt++) {
       const channel = this.current;
       const leftMs = deadlineMs - this.#clock.monotonicMs();
@@ -129,7 +141,13 @@ export class Endpoints {
         return await action(channel, Math.max(1, leftMs));
       } catch (error) {
         if (!(error instanceof RpcError)) throw error;
-        const isSlow = error.code === StatusCode.deadlineExceeded && !this.#staysWhereSlow;
+        const isTimeout = error.code === StatusCode.deadlineExceeded;
+        const url = this.#urls[this.#channels.indexOf(channel)];
+        if (url !== undefined) {
+          failures ??= new Map();
+          failures.set(url, isTimeout ? failures.get(url) : error);
+        }
+        const isSlow = isTimeout && !this.#staysWhereSlow;
         if (error.code === StatusCode.unavailable || isSlow) this.leave(channel);
         mayHaveHappened ||= repeat !== "always" && !hadNoEffect(error);
         const lacksCertificate =
@@ -145,7 +163,8 @@ export class Endpoints {
         if (!isLast) await sleep(this.#clock, RETRY_MS, options.signal);
         if (!isLast && !options.signal?.aborted) continue;
         const text = lacksCertificate ? NO_CERTIFICATE : error.message;
-        const { code, trailers, cause } = error;
+        const { code, trailers } = error;
+        const cause = isTimeout && failures ? new FailedAttempts(failures) : error.cause;
         throw asEtcdError(new RpcError(code, text, { cause, trailers, mayHaveHappened }));
       }
     }

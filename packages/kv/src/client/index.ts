@@ -77,3 +77,4 @@ export {
   WatchRequest,
   WatchResponse,
 } from "../gen/rpc.ts";
+export { FailedAttempts } from "./endpoints.ts";

@@ -20,13 +20,18 @@ export interface Credentials {
   readonly password: string;
 }
 
+/** A token that the caller has. The channel cannot renew it. */
+export interface GivenToken {
+  readonly token: string;
+}
+
 export class UserChannel implements Channel {
   readonly #channel: Channel;
-  readonly #user: Credentials;
+  readonly #user: Credentials | GivenToken;
   /** Call options with the token. All calls share this promise until the token is no longer valid. */
   #signedIn: Promise<SignInResult> | undefined;
 
-  constructor(channel: Channel, user: Credentials) {
+  constructor(channel: Channel, user: Credentials | GivenToken) {
     this.#channel = channel;
     this.#user = user;
   }
@@ -40,7 +45,7 @@ export class UserChannel implements Channel {
     try {
       return await this.#channel.unary(method, request, withToken(options, await signedIn));
     } catch (error) {
-      if (!isStaleTokenError(error)) throw error;
+      if (!isStaleTokenError(error) || "token" in this.#user) throw error;
       this.#forget(signedIn);
       const again = await this.#signIn(options);
       return await this.#channel.unary(method, request, withToken(options, again));
@@ -107,7 +112,7 @@ export class UserChannel implements Channel {
     try {
       yield* responsesOf(await opened);
     } catch (error) {
-      if (!isStaleTokenError(error)) throw error;
+      if (!isStaleTokenError(error) || "token" in this.#user) throw error;
       this.#forget(signedIn);
       throw new RpcError(StatusCode.unavailable, error.message, { cause: error });
     }
@@ -126,6 +131,7 @@ export class UserChannel implements Channel {
   }
 
   async #authenticate(options: CallOptions): Promise<SignInResult> {
+    if ("token" in this.#user) return this.#user;
     const request = AuthenticateRequest.create(this.#user);
     try {
       const { authenticate } = AuthService.methods;

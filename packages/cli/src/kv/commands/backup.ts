@@ -2,6 +2,7 @@
 import { errorText } from "@sagong/base";
 import { RpcError } from "@sagong/rpc";
 import type { Command as Program } from "commander";
+import { collectUnsplit } from "../../session/kubectl-flags.ts";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
 import type { Session, WithSession } from "../session.ts";
 import { parsePeriodMs } from "../text/period.ts";
@@ -39,7 +40,7 @@ export function addBackupCommand(program: Program, withSession: WithSession): vo
         .option(
           "--recipient <key>",
           "public key of age (age1…) for which all files are encrypted; repeat it for several keys",
-          (key, before?: readonly string[]) => [...(before ?? []), key.trim()],
+          collectUnsplit,
         )
         .option("--keep <time>", "how long backups are kept, such as 7d or 12h; 0: for ever", "7d")
         .option(
@@ -68,7 +69,7 @@ async function backup(
     io.err(`${new Date(clock.wallMs()).toISOString()} ${text}\n`);
   try {
     const storage = await openStorage(place, io.env);
-    const recipients = [...new Set(flags.recipient)];
+    const recipients = [...new Set(flags.recipient?.map((key) => key.trim()))];
     // The cluster's private keys are never written unencrypted.
     const attachment = recipients.length > 0 ? await machineAttachment(session, tell) : undefined;
     const options = { storage, recipients, attachment, clock, keepMs, snapshotMs, tell };

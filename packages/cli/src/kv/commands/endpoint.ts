@@ -3,7 +3,7 @@
  * standard error, and affect the exit code. Members that answer are still shown.
  */
 import { RpcError, StatusCode } from "@sagong/rpc";
-import type { EtcdClient } from "@sagong/kv/client";
+import { type EtcdClient, isEtcdError } from "@sagong/kv/client";
 import { encodeUtf8 } from "@sagong/base";
 import type { Command as Program } from "commander";
 import { errorMessage } from "../error-message.ts";
@@ -73,7 +73,12 @@ export async function endpointsOf(
 ): Promise<readonly string[]> {
   if (!isCluster) return await session.endpoints();
   const client = await session.client();
-  const { members } = await client.memberList(session.callOptions);
+  const { members } = await client.memberList(session.callOptions).catch((error: unknown) => {
+    // Here etcdctl has no exit code of its own for a failed login.
+    throw isEtcdError(error, "authFailed")
+      ? new KvError(KV_EXIT.failure, errorMessage(error))
+      : error;
+  });
   const urls = new Set(members.flatMap(({ clientUrls }) => clientUrls));
   return [...urls];
 }
@@ -130,6 +135,7 @@ async function queryEndpoints<T>(
       answers.push(outcome.value);
       continue;
     }
+    if (isEtcdError(outcome.reason, "authFailed")) throw outcome.reason;
     lastError = errorMessage(outcome.reason);
     const subject = `the ${question.what} of endpoint ${endpoints[i] ?? ""}`;
     session.io.err(`Failed to get ${subject} (${lastError})\n`);

@@ -1,4 +1,5 @@
 import { encodeUtf8 } from "@sagong/base";
+import { RangeResponse } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
 import { refuseArguments } from "../kv-error.ts";
 import { addRangeFlags, type RangeFlags, rangeRequest } from "../requests/range-request.ts";
@@ -19,11 +20,19 @@ export function addGetCommand(program: Program, withSession: WithSession): void 
         }
         const print = session.printer("get");
         const client = await session.client();
-        const response = await client.range(request, session.callOptions);
+        const response = flags.stream
+          ? await joinParts(client.rangeStream(request, session.callOptions))
+          : await client.range(request, session.callOptions);
         const show = flags.countOnly ? "count" : flags.printValueOnly ? "values" : "everything";
         print({ response, show });
       }),
     );
+}
+
+/** The last part has the header and the count. */
+async function joinParts(stream: AsyncIterable<RangeResponse>): Promise<RangeResponse> {
+  const parts = await Array.fromAsync(stream);
+  return RangeResponse.create({ ...parts.at(-1), kvs: parts.flatMap(({ kvs }) => kvs) });
 }
 
 const EXAMPLES = `

@@ -1,6 +1,6 @@
 /** `sagong kv lease …`: manages leases, the TTLs that keys can be attached to. */
 import { delay } from "@sagong/base";
-import type { LeaseKeepAliveResponse } from "@sagong/kv/client";
+import { isEtcdError, type LeaseKeepAliveResponse } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
 import { errorMessage } from "../error-message.ts";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
@@ -73,7 +73,9 @@ async function timeToLive(
   const id = requireLeaseId(words, "lease timetolive command needs lease ID as argument");
   const print = session.printer("lease timetolive");
   const client = await session.client();
-  const response = await client.leaseTimeToLive({ id, keys }, session.callOptions);
+  const response = await client
+    .leaseTimeToLive({ id, keys }, session.callOptions)
+    .catch(throwBadConnection);
   print({ response, withKeys: keys });
 }
 
@@ -81,7 +83,7 @@ async function list(session: Session, words: readonly string[]): Promise<void> {
   if (words.length > 0) refuseArguments("lease list command does not accept argument");
   const print = session.printer("lease list");
   const client = await session.client();
-  print(await client.leaseLeases(session.callOptions));
+  print(await client.leaseLeases(session.callOptions).catch(throwBadConnection));
 }
 
 async function keepAlive(
@@ -99,7 +101,7 @@ async function keepAlive(
       response = await client.leaseKeepAliveOnce(id, session.callOptions);
     } catch (error) {
       if (signal.aborted) return;
-      throw new KvError(KV_EXIT.badConnection, errorMessage(error));
+      throwBadConnection(error);
     }
     if (response.ttl <= 0) break;
     print(response);
@@ -115,6 +117,10 @@ async function keepAlive(
   if (session.format === "simple") session.write([`lease ${hexId(id)} expired or revoked.\n`]);
 }
 
+function throwBadConnection(error: unknown): never {
+  throw new KvError(KV_EXIT.badConnection, errorMessage(error));
+}
+
 function requireLeaseId(words: readonly string[], otherwise: string): bigint {
   return parseLeaseId(requireOneWord(words, otherwise), "lease ID arg");
 }
@@ -124,6 +130,7 @@ async function withErrorPrefix<T>(what: string, call: () => Promise<T>): Promise
   try {
     return await call();
   } catch (error) {
+    if (isEtcdError(error, "authFailed")) throw error;
     throw new KvError(KV_EXIT.failure, `${what} (${errorMessage(error)})`);
   }
 }

@@ -125,7 +125,7 @@ async function add(session: Session, words: readonly string[], flags: AddFlags):
   const print = session.printer("member change");
   const response = await session.call(methods.memberAdd, request);
   const id = response.member?.id ?? 0n;
-  print({ id, change: "added to", response });
+  print({ id, change: isLearner ? "added as learner to" : "added to", response });
   if (session.format === "simple") session.write([newMemberEnvironment(name, response, request)]);
 }
 

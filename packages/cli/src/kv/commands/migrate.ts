@@ -2,6 +2,7 @@
 import type { Command as Program } from "commander";
 import { errorText } from "@sagong/base";
 import { RpcError } from "@sagong/rpc";
+import { parseEndpoints } from "../connection.ts";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
 import { type CopyProgress, copyStore } from "../copy-store.ts";
 import type { Session, WithSession } from "../session.ts";
@@ -35,7 +36,10 @@ export function addMigrateCommand(program: Program, withSession: WithSession): v
 }
 
 async function migrate(session: Session, source: string): Promise<void> {
-  const [from, to] = [await session.clientOf(source.split(",")), await session.client()];
+  const [from, to] = [
+    await session.clientOf(parseEndpoints(source, "the source")),
+    await session.client(),
+  ];
   let reportedMs = session.clock.monotonicMs();
   const onProgress = ({ keys, ofKeys }: CopyProgress): void => {
     const nowMs = session.clock.monotonicMs();

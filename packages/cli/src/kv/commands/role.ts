@@ -133,7 +133,8 @@ function permittedRange(
   if (end !== undefined) {
     if (prefix) refuseArguments("unexpected endkey argument with --prefix flag");
     if (fromKey) refuseArguments("unexpected endkey argument with --from-key flag");
-    return { key: encodeUtf8(first), rangeEnd: encodeUtf8(end) };
+    if (first !== "") return { key: encodeUtf8(first), rangeEnd: encodeUtf8(end) };
+    if (end !== "") refuseArguments("unexpected endkey argument with an empty key");
   }
   // Permissions cannot contain an empty key, so use the smallest possible key instead. The range
   // ends after the last key.

@@ -2,7 +2,7 @@
 import { humanBytes } from "@sagong/base";
 import { saveSnapshot } from "@sagong/kv/backup";
 import type { Command as Program } from "commander";
-import { refuseArguments } from "../kv-error.ts";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
 import { hasEndpointsFlag } from "../local-cluster.ts";
 import type { Session, WithSession } from "../session.ts";
 import { requireOneWord } from "./add-command.ts";
@@ -42,11 +42,16 @@ async function save(session: Session, path: string, namesEndpoints: boolean): Pr
     );
   }
   // No time limit: --command-timeout is meant for short commands.
-  const sizeBytes = await session.withWholeStoreClient(async (client) => {
-    // With several endpoints, the client stays with the first one that answers this request.
-    if (endpoints.length > 1) await client.status(session.callOptions);
-    return await saveSnapshot(client.snapshot({ signal: session.io.signal }), path);
-  });
+  const sizeBytes = await session
+    .withWholeStoreClient(async (client) => {
+      // With several endpoints, the client stays with the first one that answers this request.
+      if (endpoints.length > 1) await client.status(session.callOptions);
+      return await saveSnapshot(client.snapshot({ signal: session.io.signal }), path);
+    })
+    .catch((error: unknown) => {
+      if (!(error instanceof Error && "syscall" in error)) throw error;
+      throw new KvError(KV_EXIT.interrupted, error.message);
+    });
   const source = endpoints.length > 1 ? `one of ${endpoints.join(", ")}` : endpoints.join();
   session.io.err(`fetched ${humanBytes(sizeBytes)} from ${source}\n`);
   session.write([`Snapshot saved at ${path}\n`]);

@@ -5,7 +5,7 @@ import { addDefaultTrueFlag } from "../global-flags.ts";
 import { refuseArguments } from "../kv-error.ts";
 import { askNewPassword } from "../password-prompt.ts";
 import type { Session, WithSession } from "../session.ts";
-import { byteStringText } from "../text/byte-string.ts";
+import { exactText } from "../text/byte-string.ts";
 import { addCommand, addGroup, expectWords, requireOneWord } from "./add-command.ts";
 
 const EXAMPLES: readonly string[] = [
@@ -153,7 +153,7 @@ async function readNewPassword(
 ): Promise<string> {
   if (interactive) return await askNewPassword(session, name);
   // The first word of standard input, with or without a newline.
-  const typed = byteStringText(Buffer.from(await session.input.readAll()).toString("latin1"));
+  const typed = exactText(await session.input.readAll(), "the password");
   return /\S+/.exec(typed)?.[0] ?? "";
 }
 

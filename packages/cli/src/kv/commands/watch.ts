@@ -9,6 +9,7 @@ import {
   type WatchSpec,
   type Event,
   EventType,
+  isEtcdError,
 } from "@sagong/kv/client";
 import { RpcError } from "@sagong/rpc";
 import type { Command as Program } from "commander";
@@ -19,14 +20,14 @@ import { KV_EXIT, KvError, refuseArguments } from "../kv-error.ts";
 import { createProgram, parseProgram } from "../command-parser.ts";
 import { addWatchFlags, type WatchFlags, watchRequest } from "../requests/watch-request.ts";
 import type { Session, WithSession } from "../session.ts";
-import { byteStringText, fromByteString } from "../text/byte-string.ts";
+import { byteStringText, exactText, fromByteString, trimByteString } from "../text/byte-string.ts";
 import { runProgram } from "../run-program.ts";
 import { quote } from "../text/quote.ts";
 
 export function addWatchCommand(
   program: Program,
   withSession: WithSession,
-  { wordsAfterDashes }: { readonly wordsAfterDashes: number },
+  { wordsAfterDashes }: { readonly wordsAfterDashes: number | undefined },
 ): void {
   addWatchFlags(program.command("watch"))
     .summary("watch the events of a key or a range of keys")
@@ -43,8 +44,10 @@ export function addWatchCommand(
       withSession(async (session) => {
         session.printer("watch");
         if (flags.interactive) return await watchInteractively(session);
-        const keys = words.slice(0, words.length - wordsAfterDashes);
-        const command = words.slice(words.length - wordsAfterDashes);
+        if (wordsAfterDashes === 0)
+          refuseArguments("bad number of arguments (found separator --, but no commands)");
+        const keys = words.slice(0, words.length - (wordsAfterDashes ?? 0));
+        const command = words.slice(keys.length);
         const spec = watchRequest(keys.map(encodeUtf8), flags, session.io.env);
         const watch = await openWatch(session, spec, session.io.signal);
         await printWatchEvents(session, watch, { command });
@@ -83,6 +86,7 @@ async function printWatchEvents(
         await runWatchCommand(session, { words: command, event, revision });
     }
   } catch (error) {
+    if (isEtcdError(error, "authFailed")) throw error;
     if (error instanceof CompactedError) {
       const reason = "etcdserver: mvcc: required revision has been compacted";
       session.io.err(`watch was canceled (${reason})\n`);
@@ -157,12 +161,12 @@ type LineRequest =
  * flags end the command.
  */
 function parseLine(session: Session, line: string): LineRequest {
-  const words = splitWords(line.trim());
+  const words = splitWords(line);
   const { err, env } = session.io;
   const [name = "", ...rest] = words;
   if (name === "progress") return "progress";
   if (name !== "watch") {
-    const shown = byteStringText(line.trim());
+    const shown = byteStringText(trimByteString(line));
     err(
       name === ""
         ? "Invalid command:  (watch and progress supported)\n"
@@ -176,7 +180,12 @@ function parseLine(session: Session, line: string): LineRequest {
   }
   const dashes = rest.indexOf("--");
   const own = dashes < 0 ? rest : rest.slice(0, dashes);
-  const command = dashes < 0 ? [] : rest.slice(dashes + 1).map(byteStringText);
+  const command =
+    dashes < 0
+      ? []
+      : rest
+          .slice(dashes + 1)
+          .map((word) => exactText(fromByteString(word), "the command of a watch"));
   let spec: WatchSpec | undefined;
   const program = addWatchFlags(createProgram("watch", { ...session.io }).argument("[words...]"));
   program.action((keys: readonly string[], flags: WatchFlags) => {

@@ -18,7 +18,7 @@ export function parseCompare(line: string): Compare {
     const got = `${byteStringText(target)}(${quoteByteString(key)}) ${byteStringText(operator)} ""`;
     return throwInvalidInput(`malformed comparison: ${byteStringText(line)}; got ${got}`);
   }
-  const result = OPERATORS[operator];
+  const result = OPERATORS.get(operator);
   if (result === undefined) {
     const why = `unknown operator ${byteStringText(operator)}, expected =, !=, > or <`;
     return throwInvalidInput(`malformed comparison: ${byteStringText(line)} (${why})`);
@@ -26,12 +26,12 @@ export function parseCompare(line: string): Compare {
   return Compare.create({ key: fromByteString(key), result, ...targetOf(target, value, line) });
 }
 
-const OPERATORS: Readonly<Record<string, number>> = {
-  "=": CompareResult.EQUAL,
-  "!=": CompareResult.NOT_EQUAL,
-  ">": CompareResult.GREATER,
-  "<": CompareResult.LESS,
-};
+const OPERATORS: ReadonlyMap<string, number> = new Map([
+  ["=", CompareResult.EQUAL],
+  ["!=", CompareResult.NOT_EQUAL],
+  [">", CompareResult.GREATER],
+  ["<", CompareResult.LESS],
+]);
 
 interface ComparisonParts {
   readonly key: string;
@@ -94,7 +94,7 @@ function targetOf(
         targetUnion: { kind: "value", value: fromByteString(value) },
       };
     case "lease": {
-      // Hexadecimal, like the output format of leases. (etcdctl 3.4 panics for every lease.)
+      // Hexadecimal, like the output format of leases. etcdctl panics for every lease.
       const parsed = parseInt64(value, 16);
       if (parsed.kind === "value") {
         const { value: id } = parsed;

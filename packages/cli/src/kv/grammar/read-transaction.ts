@@ -4,6 +4,7 @@
  */
 import { TxnRequest } from "@sagong/kv/client";
 import { KV_EXIT, KvError } from "../kv-error.ts";
+import { trimByteString } from "../text/byte-string.ts";
 import { parseCompare } from "./parse-compare.ts";
 import { parseOperation } from "./parse-operation.ts";
 
@@ -36,7 +37,7 @@ async function readPart<T>(
   for (;;) {
     const line = await readLine();
     if (line === undefined) throw new KvError(KV_EXIT.invalidInput, "EOF");
-    const text = line.trim();
+    const text = trimByteString(line);
     if (text === "") return items;
     if (items.length >= LINES_MAX) {
       const message = `too many lines in a part of a transaction, expected at most ${LINES_MAX}`;

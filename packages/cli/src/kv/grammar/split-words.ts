@@ -4,15 +4,14 @@ import { unquoteAt } from "../text/quote.ts";
 
 /**
  * Splits a line of a transaction or an interactive watch into words. The line is a byte string.
- * Words are separated by white space. `"…"` with Go's escapes and `'…'` without escapes are one
- * word each. Throws `KvError` if a closing quote is missing. (etcdctl drops such a quote, and
- * damages words in single quotes.)
+ * Words are separated by ASCII's white space. `"…"` with Go's escapes and `'…'` without escapes are one
+ * word each. Throws `KvError` if a closing quote is missing. etcdctl drops such a quote.
  */
 export function splitWords(line: string): readonly string[] {
   const words: string[] = [];
   for (let at = 0; at < line.length;) {
     const character = line.charAt(at);
-    if (/\s/.test(character)) {
+    if (/[\t-\r ]/.test(character)) {
       at++;
     } else if (character === '"') {
       const word = unquoteAt(line, at) ?? throwSyntaxError(line, at);
@@ -24,7 +23,7 @@ export function splitWords(line: string): readonly string[] {
       words.push(line.slice(at + 1, end));
       at = end + 1;
     } else {
-      const [word = character] = /^\S+/.exec(line.slice(at)) ?? [];
+      const [word = character] = /^[^\t-\r ]+/.exec(line.slice(at)) ?? [];
       words.push(word);
       at += word.length;
     }

@@ -1,5 +1,5 @@
 import { KV_EXIT, KvError } from "../kv-error.ts";
-import { FIELDS_PRINTER } from "./fields-printer.ts";
+import { fieldsPrinter } from "./fields-printer.ts";
 import { jsonPrinter } from "./json-printer.ts";
 import { PROTOBUF_PRINTER } from "./protobuf-printer.ts";
 import type { Pieces, Printer, Results } from "./results.ts";
@@ -33,7 +33,7 @@ export function choosePrinter<Kind extends keyof Results>(
   const printers: Readonly<Record<OutputFormat, Printer>> = {
     simple: simplePrinter(options),
     json: jsonPrinter(options),
-    fields: FIELDS_PRINTER,
+    fields: fieldsPrinter(options),
     table: TABLE_PRINTER,
     protobuf: PROTOBUF_PRINTER,
   };

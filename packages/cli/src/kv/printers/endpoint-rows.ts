@@ -4,7 +4,7 @@ import type { SnapshotStatus } from "@sagong/kv/backup";
 import type { Member } from "@sagong/kv/client";
 import { unpaddedHex } from "../text/integer.ts";
 import { timestampText } from "../text/period.ts";
-import type { EndpointStatus, Results } from "./results.ts";
+import type { EndpointHash, EndpointStatus, Results } from "./results.ts";
 
 /** Columns: id, status, name, peer URLs, client URLs, is learner. */
 export function memberRow(member: Member): readonly string[] {
@@ -34,6 +34,10 @@ export function statusRow({ endpoint, status }: EndpointStatus): readonly string
     String(status.raftAppliedIndex),
     status.errors.join(", "),
   ];
+}
+
+export function hashRow({ endpoint, response }: EndpointHash): readonly string[] {
+  return [endpoint, String(response.hash), String(response.hashRevision)];
 }
 
 /** Columns: hash, revision, number of pairs, size. */

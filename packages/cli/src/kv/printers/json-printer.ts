@@ -1,7 +1,7 @@
 /**
  * `-w json`: prints responses as Go's encoding/json prints the etcd client's structs, because
  * scripts parse this output. The structs' field names follow no common style: `cluster_id`, `ID`,
- * `granted-ttl`, `ResponsePut`, … Lease responses contain the header's fields next to their own
+ * `granted-ttl`, `Response`, … Lease responses contain the header's fields next to their own
  * fields.
  */
 import type {
@@ -49,6 +49,7 @@ const PRINTER: Printer = {
       CompactRevision: compactRevision,
       Canceled: compactRevision > 0,
       Created: false,
+      CancelReason: "",
     }),
   "lease grant": ({ header: of, id, ttl, error }) =>
     line({ ...header(of), ID: id, TTL: ttl, Error: error }),
@@ -121,6 +122,7 @@ const PRINTER: Printer = {
           header: header(response.header),
           hash: omitEmpty(response.hash),
           compact_revision: omitEmpty(response.compactRevision),
+          hash_revision: omitEmpty(response.hashRevision),
         },
       })),
     ),
@@ -225,13 +227,13 @@ function txn(response: TxnResponse): Fields {
 function responseOpJson({ response }: ResponseOp): GoJson {
   switch (response?.kind) {
     case "responseRange":
-      return { ResponseRange: range(response.value) };
+      return { response_range: range(response.value) };
     case "responsePut":
-      return { ResponsePut: put(response.value) };
+      return { response_put: put(response.value) };
     case "responseDeleteRange":
-      return { ResponseDeleteRange: del(response.value) };
+      return { response_delete_range: del(response.value) };
     case "responseTxn":
-      return { ResponseTxn: txn(response.value) };
+      return { response_txn: txn(response.value) };
     case undefined:
       return null;
   }
@@ -264,7 +266,7 @@ function hexMember(of: Member): Fields {
   return { ...member(of), ID: unpaddedHex(of.id) };
 }
 
-/** Fields that etcdctl 3.4 and 3.5 know, and Sagong's version. */
+/** etcdctl's fields, and Sagong's version. */
 function status(of: StatusResponse): Fields {
   return {
     header: header(of.header),
@@ -277,6 +279,12 @@ function status(of: StatusResponse): Fields {
     errors: omitEmpty(of.errors),
     dbSizeInUse: omitEmpty(of.dbSizeInUse),
     isLearner: omitEmpty(of.isLearner),
+    storageVersion: omitEmpty(of.storageVersion),
+    dbSizeQuota: omitEmpty(of.dbSizeQuota),
+    downgradeInfo: of.downgradeInfo && {
+      enabled: omitEmpty(of.downgradeInfo.enabled),
+      targetVersion: omitEmpty(of.downgradeInfo.targetVersion),
+    },
     sagongVersion: omitEmpty(of.sagongVersion),
   };
 }

@@ -1,4 +1,4 @@
-/** The expected texts are outputs of etcdctl 3.4.23 for a store in the same state. */
+/** The expected texts are outputs of etcdctl for a store in the same state. */
 import { concatBytes, decodeUtf8, encodeUtf8 } from "@sagong/base";
 import {
   AlarmType,
@@ -115,9 +115,9 @@ describe("txn", () => {
   it("prints JSON with Go's names for the response types", () => {
     expect(printToText("txn", response, { format: "json" })).toBe(
       `{"header":${HEADER_JSON},"succeeded":true,"responses":[` +
-        '{"Response":{"ResponsePut":{"header":{"revision":7}}}},' +
-        `{"Response":{"ResponseRange":{"header":{"revision":7},"kvs":[${FOO_JSON}],"count":1}}},` +
-        '{"Response":{"ResponseTxn":{"header":{"revision":7}}}}]}\n',
+        '{"Response":{"response_put":{"header":{"revision":7}}}},' +
+        `{"Response":{"response_range":{"header":{"revision":7},"kvs":[${FOO_JSON}],"count":1}}},` +
+        '{"Response":{"response_txn":{"header":{"revision":7}}}}]}\n',
     );
   });
 });
@@ -137,7 +137,7 @@ describe("watch", () => {
   it("prints JSON with the client library's names", () => {
     expect(printToText("watch", batch, { format: "json" })).toBe(
       `{"Header":${HEADER_JSON},"Events":[{"type":1,"kv":{"key":"d2s=","mod_revision":57},` +
-        `"prev_kv":${FOO_JSON}}],"CompactRevision":0,"Canceled":false,"Created":false}\n`,
+        `"prev_kv":${FOO_JSON}}],"CompactRevision":0,"Canceled":false,"Created":false,"CancelReason":""}\n`,
     );
   });
 });

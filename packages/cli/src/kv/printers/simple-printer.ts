@@ -6,7 +6,7 @@ import { escapeLine } from "@sagong/base";
 import { type Event, EventType, type KeyValue, type ResponseOp } from "@sagong/kv/client";
 import { formatDuration } from "../text/duration.ts";
 import { hexId } from "../text/integer.ts";
-import { memberRow, snapshotRow, statusRow } from "./endpoint-rows.ts";
+import { hashRow, memberRow, snapshotRow, statusRow } from "./endpoint-rows.ts";
 import { ADMINISTRATION } from "./simple-administration.ts";
 import { timestampText } from "../text/period.ts";
 import type { Pieces, Printer, Results } from "./results.ts";
@@ -77,8 +77,7 @@ export function simplePrinter({ isHex }: SimpleOptions): Printer {
       }),
     "endpoint status": (statuses) => statuses.map((status) => `${statusRow(status).join(", ")}\n`),
     "endpoint health": (healths) => healths.map(healthText),
-    "endpoint hashkv": (hashes) =>
-      hashes.map(({ endpoint, response }) => `${endpoint}, ${response.hash}\n`),
+    "endpoint hashkv": (hashes) => hashes.map((hash) => `${hashRow(hash).join(", ")}\n`),
   };
 }
 

@@ -1,7 +1,7 @@
 /** `-w table`: tables exist only for lists of members and endpoints. As in etcdctl, other results are refused. */
 import { escapeLine } from "@sagong/base";
 import { formatDuration } from "../text/duration.ts";
-import { memberRow, periodRow, snapshotRow, statusRow } from "./endpoint-rows.ts";
+import { hashRow, memberRow, periodRow, snapshotRow, statusRow } from "./endpoint-rows.ts";
 import type { Printer } from "./results.ts";
 
 const MEMBER_HEADER = ["ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER"];
@@ -39,10 +39,7 @@ export const TABLE_PRINTER: Printer = {
     ),
   ],
   "endpoint hashkv": (hashes) => [
-    asciiTable(
-      ["ENDPOINT", "HASH"],
-      hashes.map(({ endpoint, response }) => [endpoint, String(response.hash)]),
-    ),
+    asciiTable(["ENDPOINT", "HASH", "HASH REVISION"], hashes.map(hashRow)),
   ],
 };
 
@@ -58,7 +55,7 @@ function asciiTable(header: Row, given: readonly Row[]): string {
   const line = (row: Row, align: (text: string, width: number) => string): string =>
     `|${widths.map((width, i) => ` ${align(row[i] ?? "", width)} `).join("|")}|\n`;
   const body = rows.map((row) => line(row, (text, width) => text.padStart(width)));
-  return [frame, line(header, centred), frame, ...body, frame].join("");
+  return [frame, line(header, centred), frame, ...body, body.length > 0 ? frame : ""].join("");
 }
 
 function centred(text: string, width: number): string {

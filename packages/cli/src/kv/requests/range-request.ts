@@ -20,6 +20,7 @@ export interface RangeFlags {
   readonly keysOnly?: true;
   readonly countOnly?: true;
   readonly printValueOnly?: true;
+  readonly stream?: true;
 }
 
 export function addRangeFlags(program: Program): Program {
@@ -55,6 +56,7 @@ export function addRangeFlags(program: Program): Program {
       "consistency of the read; l: linearizable, s: serializable",
       "l",
     )
+    .option("--stream", "receive the keys in parts, so that the store needs less memory")
     .option("--keys-only", "get only the keys")
     .option("--count-only", "get only the number of keys")
     .option("--print-value-only", 'write only values with "--write-out=simple"');
@@ -81,7 +83,7 @@ export function rangeRequest(
   flags: RangeFlags,
 ): Partial<RangeRequest> {
   const limit = parseIntegerFlag("limit", flags.limit);
-  const revision = parseIntegerFlag("rev", flags.rev);
+  const revision = Math.max(0, parseIntegerFlag("rev", flags.rev));
   const range = keyRange("get", operands, flags);
   if (flags.keysOnly && flags.countOnly) {
     refuseArguments("`--keys-only` and `--count-only` cannot be set at the same time, choose one");
@@ -92,6 +94,12 @@ export function rangeRequest(
   const sortTarget = TARGETS[sortBy.toUpperCase()] ?? throwUnsupported(`bad sort target ${sortBy}`);
   // Keys have this order by default. Without an explicit sort, the store can stop reading at the limit.
   const isNatural = sortTarget === SortTarget.KEY && order === SortOrder.ASCEND;
+  const [minCreateRevision, maxCreateRevision] = parseBounds(
+    "create-rev",
+    flags.minCreateRev,
+    flags.maxCreateRev,
+  );
+  const [minModRevision, maxModRevision] = parseBounds("mod-rev", flags.minModRev, flags.maxModRev);
   return {
     ...range,
     limit,
@@ -101,11 +109,21 @@ export function rangeRequest(
     serializable,
     keysOnly: flags.keysOnly ?? false,
     countOnly: flags.countOnly ?? false,
-    minCreateRevision: parseIntegerFlag("min-create-rev", flags.minCreateRev),
-    maxCreateRevision: parseIntegerFlag("max-create-rev", flags.maxCreateRev),
-    minModRevision: parseIntegerFlag("min-mod-rev", flags.minModRev),
-    maxModRevision: parseIntegerFlag("max-mod-rev", flags.maxModRev),
+    minCreateRevision,
+    maxCreateRevision,
+    minModRevision,
+    maxModRevision,
   };
+}
+
+/** Parses `--min-NAME` and `--max-NAME`. Zero or less means no bound. */
+function parseBounds(name: string, minText: string, maxText: string): readonly [number, number] {
+  const min = Math.max(0, parseIntegerFlag(`min-${name}`, minText));
+  const max = Math.max(0, parseIntegerFlag(`max-${name}`, maxText));
+  if (max === 0 || min <= max) return [min, max];
+  return throwUnsupported(
+    `--min-${name} is ${min}, expected at most --max-${name}, which is ${max}`,
+  );
 }
 
 /** Parses the value of `--consistency`. Throws `KvError` if it is unknown. */

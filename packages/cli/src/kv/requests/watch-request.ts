@@ -55,6 +55,10 @@ function keysOf(
     const key = encodeUtf8(envKey);
     return envRangeEnd === "" ? [key] : [key, encodeUtf8(envRangeEnd)];
   }
+  if (envRangeEnd !== "") {
+    const end = JSON.stringify(envRangeEnd);
+    refuseArguments(`ETCDCTL_WATCH_KEY is empty but got ETCDCTL_WATCH_RANGE_END=${end}`);
+  }
   const [key, rangeEnd] = operands;
   if (key === undefined || operands.length > 2) refuseArguments("bad number of arguments");
   return rangeEnd === undefined ? [key] : [key, rangeEnd];

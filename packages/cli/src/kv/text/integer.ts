@@ -9,16 +9,25 @@ export type ParsedInteger =
   | { readonly kind: "value"; readonly value: bigint }
   | { readonly kind: "error"; readonly error: string };
 
-/** Parses a signed 64-bit number in the given base. The error is that of Go. */
-export function parseInt64(text: string, base: 10 | 16): ParsedInteger {
-  const digits = base === 16 ? /^([+-]?)([\da-f]+)$/i : /^([+-]?)(\d+)$/;
-  const [, sign = "", magnitude = ""] = digits.exec(text) ?? [];
+const DIGITS = {
+  0: /^([+-]?)(0x(?:_?[\da-f])+|0b(?:_?[01])+|0o?(?:_?[0-7])+|0|[1-9](?:_?\d)*)$/i,
+  10: /^([+-]?)(\d+)$/,
+  16: /^([+-]?)([\da-f]+)$/i,
+} as const;
+
+/**
+ * Parses a signed 64-bit number in the given base. The base 0 means a literal of Go, such as 0x1f,
+ * 017 or 1_000. The error is that of Go.
+ */
+export function parseInt64(text: string, base: keyof typeof DIGITS): ParsedInteger {
+  const [, sign = "", magnitude = ""] = DIGITS[base].exec(text) ?? [];
   const refuse = (why: string): ParsedInteger => ({
     kind: "error",
     error: `strconv.ParseInt: parsing ${JSON.stringify(text)}: ${why}`,
   });
   if (magnitude === "") return refuse("invalid syntax");
-  const absolute = BigInt(base === 16 ? `0x${magnitude}` : magnitude);
+  const literal = magnitude.replaceAll("_", "").replace(/^0(?=\d)/, "0o");
+  const absolute = BigInt({ 0: literal, 10: magnitude, 16: `0x${magnitude}` }[base]);
   const value = sign === "-" ? -absolute : absolute;
   if (value < INT64_MIN || value > INT64_MAX) return refuse("value out of range");
   return { kind: "value", value };
@@ -39,10 +48,15 @@ export function parseSafeInteger(
   return { kind: "error", error };
 }
 
-/** Parses the value of the flag `--name`. */
+/**
+ * Parses the value of the flag `--name`. A value beyond 2^53 counts as that number, which no
+ * revision or count reaches.
+ */
 export function parseIntegerFlag(name: string, text: string): number {
-  const parsed = parseSafeInteger(text);
-  if (parsed.kind === "value") return parsed.value;
+  const parsed = parseInt64(text, 0);
+  const { MIN_SAFE_INTEGER, MAX_SAFE_INTEGER } = Number;
+  if (parsed.kind === "value")
+    return Math.max(MIN_SAFE_INTEGER, Math.min(Number(parsed.value), MAX_SAFE_INTEGER));
   throw new KvError(
     KV_EXIT.failure,
     `invalid argument ${JSON.stringify(text)} for "--${name}" flag: ${parsed.error}`,
@@ -56,9 +70,9 @@ export function parseLeaseId(text: string, what: string): bigint {
   refuseArguments(`bad ${what} (${parsed.error}), expecting ID in Hex`);
 }
 
-/** Formats a lease id like etcdctl: 16 hexadecimal digits. */
+/** Formats a lease id like etcdctl: 16 hexadecimal digits, of which a minus replaces one. */
 export function hexId(id: bigint): string {
-  return BigInt.asUintN(64, id).toString(16).padStart(16, "0");
+  return id < 0n ? `-${(-id).toString(16).padStart(15, "0")}` : id.toString(16).padStart(16, "0");
 }
 
 /** Formats a member or cluster id like etcdctl: hexadecimal without leading zeros. */
