@@ -57,6 +57,16 @@ function* walkChanges(field: string, before: unknown, after: unknown): Generator
       is,
     );
   }
+  const [was, is] = [sharedNames(before, after), sharedNames(after, before)];
+  if (!equalTrees(was, is)) yield { field: `${field} (order)`, before: was, after: is };
+}
+
+/** The names in a list of named items that the other list has too, in the first list's order. */
+export function sharedNames(list: unknown, other: unknown): readonly unknown[] {
+  const namesOf = (items: unknown): readonly unknown[] =>
+    Array.isArray(items) ? items.filter(isRecord).map((item) => item["name"]) : [];
+  const others = new Set(namesOf(other));
+  return namesOf(list).filter((name) => others.has(name));
 }
 
 interface ValuePair {

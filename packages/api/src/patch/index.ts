@@ -1,5 +1,5 @@
 /** Patches, and differences between objects. */
-export { changedFields, type FieldChange } from "./changed-fields.ts";
+export { changedFields, type FieldChange, sharedNames } from "./changed-fields.ts";
 export { fieldChangeText } from "./field-change-text.ts";
 export { jsonPatch, jsonPatchInSteps, PatchTestError } from "./json-patch.ts";
 export { mergePatch, mergePatchBetween, withoutNulls } from "./merge-patch.ts";

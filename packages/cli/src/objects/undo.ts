@@ -62,7 +62,7 @@ export const undoCommand: Command = objectCommand<UndoFlags>({
     common.allNamespaces,
     option(
       "--except <object>",
-      "with --since: leave this TYPE/NAME as it is",
+      "with --since: leave this [NAMESPACE/]TYPE/NAME as it is",
       collectCommaSeparated,
     ),
     switchOption("--force", "with --since: overwrite later changes of the same fields"),

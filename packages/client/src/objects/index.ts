@@ -75,10 +75,12 @@ export {
 } from "./judge-data-loss.ts";
 export { DataLossReader } from "./data-loss-reader.ts";
 export { findColleagueChanges } from "./undo/find-colleague-changes.ts";
+export { DataLossFinder } from "./undo/find-data-loss.ts";
 export { planUndoSince } from "./undo/plan-undo-since.ts";
 export { MAX_WRITE_ATTEMPTS, rebaseOnStatus } from "./undo/rebase-on-status.ts";
+export { restoreFields } from "./undo/restore-fields.ts";
 export { restoreJob } from "./undo/restore-job.ts";
-export { undoContents } from "./undo/undo-contents.ts";
+export { containedResources, undoContents } from "./undo/undo-contents.ts";
 export { planUndo, undo, type UndoPlan } from "./undo/undo-object.ts";
 export { undoSince } from "./undo/undo-since.ts";
 export type {

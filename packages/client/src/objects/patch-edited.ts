@@ -1,9 +1,13 @@
-/** Sends an edited object as a patch, so that concurrent changes by other clients are kept. */
-import type { KubeObject } from "@sagong/api";
+/** Sends an edited object as a patch, and keeps what other clients have changed meanwhile. */
+import { isApiError, type KubeObject } from "@sagong/api";
+import { changedFields, fieldChangeText } from "@sagong/api/patch";
 import type { Schema } from "@sagong/api/schema";
 import { keyIn, type ServerResource } from "./discovery.ts";
+import { ObjectError } from "./object-error.ts";
 import type { ObjectSession } from "./object-session.ts";
 import { strategicTypeOf, threeWayPatch } from "./three-way-patch.ts";
+import { MAX_WRITE_ATTEMPTS } from "./undo/rebase-on-status.ts";
+import { revertFields } from "./undo/revert-fields.ts";
 
 export interface Edit {
   readonly resource: ServerResource;
@@ -15,27 +19,55 @@ export interface Edit {
 export interface EditOptions {
   readonly schema: Schema;
   readonly fieldManager: string;
-  readonly dryRun?: boolean;
 }
 
-/** Resolves with the new object, or with undefined if nothing was edited. */
+/**
+ * Resolves with the new object, or with undefined if nothing changes. Rejects with `ObjectError` if
+ * somebody else has changed an edited field.
+ */
 export async function patchEdited(
   { calls }: Pick<ObjectSession, "calls">,
-  { resource, before, after }: Edit,
-  { schema, fieldManager, dryRun }: EditOptions,
+  edit: Edit,
+  { schema, fieldManager }: EditOptions,
 ): Promise<KubeObject | undefined> {
-  const typeName = strategicTypeOf(schema, resource);
-  const patch = threeWayPatch(
-    { original: before, modified: after, current: before },
-    typeName === undefined ? undefined : { schema, typeName },
-  );
-  if (!patch) return undefined;
+  const { resource, before } = edit;
   const { namespace, name = "" } = before.metadata;
+  const key = keyIn(namespace, { resource, name });
+  const typeName = strategicTypeOf(schema, resource);
   const type = typeName === undefined ? "merge" : "strategic-merge";
-  return calls.patch(resource, keyIn(namespace, { resource, name }), {
-    type,
-    patch,
-    fieldManager,
-    dryRun,
-  });
+  for (let attempt = 1; ; attempt++) {
+    const current = await calls.get(resource, key);
+    const changes = threeWayPatch(
+      { original: current, modified: mergeEdit(edit, current), current },
+      typeName === undefined ? undefined : { schema, typeName },
+    );
+    if (!changes) return undefined;
+    // A patch replaces some lists as a whole, so it is right only for this version.
+    const { resourceVersion } = current.metadata;
+    const patch = { ...changes, metadata: { ...Object(changes["metadata"]), resourceVersion } };
+    try {
+      return await calls.patch(resource, key, {
+        type,
+        patch,
+        fieldManager,
+        fieldValidation: "Strict",
+      });
+    } catch (error) {
+      if (!isApiError(error, "Conflict") || attempt === MAX_WRITE_ATTEMPTS) throw error;
+    }
+  }
+}
+
+/** Makes the edit in the current object. That is the same as to revert the opposite edit. */
+function mergeEdit({ before, after }: Edit, current: KubeObject): unknown {
+  if (current.metadata.uid !== before.metadata.uid)
+    throw new ObjectError("the object was deleted and created again since you began to edit it");
+  const [merged, forced] = [false, true].map((overwrites) =>
+    revertFields(current, { before: after, after: before, overwrites }),
+  );
+  const clashes = changedFields(merged, forced).map((clash) => fieldChangeText(clash));
+  if (clashes.length === 0) return merged;
+  throw new ObjectError(
+    `somebody else has changed a field that you edit, and you would overwrite it: ${clashes.join("; ")}. Enter the present value to keep it, or cancel and edit the present object`,
+  );
 }

@@ -24,6 +24,8 @@ export interface PlannedObject {
 
 export interface PlannedChange extends PlannedObject {
   readonly change: Change;
+  /** Whether the object is deleted and created again, because it cannot be changed. */
+  readonly isRecreated: boolean;
 }
 
 export interface PlanContext {
@@ -56,12 +58,14 @@ export async function planManifest(
     result = await applyOrRecreate(session, target, { ...options, dryRun: "client" });
   }
   const { object } = result;
+  const isRecreated = result.outcome === "recreated";
   const changes = live ? changedFields(live, object) : [];
   return {
     about: formatObjectName(resource, name),
     outcome: live ? (changes.length > 0 ? "configured" : "unchanged") : "created",
     changes,
-    change: (result.outcome === "recreated" ? recreate : put)(resource, object),
+    change: (isRecreated ? recreate : put)(resource, object),
+    isRecreated,
   };
 }
 

@@ -1,5 +1,5 @@
 /**
- * Says which data a step of an undo could destroy. The history cannot bring such data back.
+ * Says which data a write, such as a step of an undo, could destroy. The history cannot bring such data back.
  * `judgeDataLoss` decides what goes. A step is also unsafe if it permits a later loss.
  */
 import { isReplacingDefinition, keyOf, qualifiedResource } from "@sagong/api";
@@ -8,6 +8,8 @@ import { DataLossReader } from "../data-loss-reader.ts";
 import { dataKindOf, deletesClaims } from "../judge-data-loss.ts";
 import type { ObjectSession } from "../object-session.ts";
 import type { UndoStep } from "./undo-since-types.ts";
+
+type Write = Pick<UndoStep, "action" | "resource" | "object" | "changes">;
 
 const DEFINITIONS = "customresourcedefinitions.apiextensions.k8s.io";
 const REMOVED_REPLICAS = "the data of the replicas that are removed";
@@ -24,7 +26,7 @@ export class DataLossFinder {
   }
 
   /** A phrase for what would be lost. Undefined if the step is safe. */
-  async find(step: UndoStep): Promise<string | undefined> {
+  async find(step: Write): Promise<string | undefined> {
     const { action, resource, object, changes } = step;
     if (action === "create") return undefined;
     const type = qualifiedResource(resource);
@@ -48,7 +50,7 @@ export class DataLossFinder {
   }
 
   /** Names what goes with the step. Undefined if the user may not read the claims or their owners. */
-  async #judge({ action, resource, object }: UndoStep): Promise<readonly string[] | undefined> {
+  async #judge({ action, resource, object }: Write): Promise<readonly string[] | undefined> {
     const after = action === "delete" ? undefined : object;
     const losses = await this.#reader.find([{ resource, key: keyOf(object), after }], {
       isPartial: true,
@@ -62,7 +64,7 @@ export class DataLossFinder {
 }
 
 /** For a user who may not list the claims. */
-function mayRemoveClaims({ object, changes }: UndoStep): boolean {
+function mayRemoveClaims({ object, changes }: Write): boolean {
   const movesReplicas = changes.some(
     ({ field, before, after }) =>
       field.startsWith("spec.ordinals") ||

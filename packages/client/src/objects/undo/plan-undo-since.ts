@@ -81,23 +81,23 @@ async function findTargets(
   except: readonly string[],
 ): Promise<{ readonly targets: readonly Target[]; readonly notes: readonly string[] }> {
   const excepted = except.map((text) => {
-    const [type = "", name, ...more] = text.split("/");
-    if (name && more.length === 0) return formatObjectName(resources.find(type), name);
-    throw new ObjectError(`"${text}" is no object to leave out: expected TYPE/NAME`);
+    const [name, type, ...place] = text.split("/").toReversed();
+    if (name && type && place.length <= 1)
+      return [...place, formatObjectName(resources.find(type), name)].join("/");
+    throw new ObjectError(
+      `"${text}" is no object to leave out: expected TYPE/NAME or NAMESPACE/TYPE/NAME`,
+    );
   });
-  const changed = new Set(
-    [...undone, ...unknown].flatMap(({ resource, namespace, name }) => [
-      formatObjectName(resource, name),
-      `namespace/${namespace}`,
-    ]),
-  );
+  const namesOf = ({ resource, namespace, name }: RecentChange): readonly string[] => {
+    const about = formatObjectName(resource, name);
+    return [about, `${namespace}/${about}`, `namespace/${namespace}`];
+  };
+  const changed = new Set([...undone, ...unknown].flatMap(namesOf));
   const notes = excepted
     .filter((about) => !changed.has(about))
     .map((about) => `${about} is left out, but has no changes to undo: check its name`);
-  const isExcepted = ({ resource, namespace, name }: RecentChange): boolean =>
-    [formatObjectName(resource, name), `namespace/${namespace}`].some((one) =>
-      excepted.includes(one),
-    );
+  const isExcepted = (change: RecentChange): boolean =>
+    namesOf(change).some((one) => excepted.includes(one));
   const missed = unknown.find((change) => !isExcepted(change));
   if (missed) {
     const about = formatObjectName(missed.resource, missed.name);

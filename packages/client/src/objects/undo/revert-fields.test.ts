@@ -33,3 +33,8 @@ it.each([
     expect(revertFields(now, { before, after, overwrites: true })).toEqual(before);
   },
 );
+
+it("revertFields() reverts a new order, and keeps a later item beside its neighbour", () => {
+  const reversal = { before: env("a", "b"), after: env("b", "a"), overwrites: false };
+  expect(revertFields(env("b", "a", "c"), reversal)).toEqual(env("a", "c", "b"));
+});

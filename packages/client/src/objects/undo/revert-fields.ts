@@ -1,5 +1,6 @@
 /** Reverts one change in a later version of an object, and keeps all other changes. Pure. */
 import { equalTrees, type Tree } from "@sagong/api/codec";
+import { sharedNames } from "@sagong/api/patch";
 import { isRecord } from "@sagong/base";
 
 export interface Reversal {
@@ -34,11 +35,15 @@ function revertEntries(now: unknown, { before, after, overwrites }: Reversal): T
 
 function revertItems(now: unknown, { before, after, overwrites }: Reversal): unknown {
   const [was, became, is] = [itemsOf(before), itemsOf(after), itemsOf(now)];
-  const names = [...is.keys()];
-  // An item that comes back follows its former neighbour, because the order of variables matters.
+  const isReordered = (a: unknown, b: unknown): boolean =>
+    !equalTrees(sharedNames(a, b), sharedNames(b, a));
+  const revertsOrder = isReordered(before, after) && (overwrites || !isReordered(now, after));
+  const [leading, other] = revertsOrder ? [was, is] : [is, was];
+  const names = [...leading.keys()];
+  // An item of the other version follows its neighbour, because the order of variables matters.
   let at = 0;
-  for (const name of was.keys()) {
-    if (!is.has(name)) names.splice(at, 0, name);
+  for (const name of other.keys()) {
+    if (!leading.has(name)) names.splice(at, 0, name);
     at = names.indexOf(name) + 1;
   }
   const items = names.flatMap((name) => {

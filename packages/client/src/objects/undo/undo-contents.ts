@@ -106,7 +106,8 @@ async function* recreateObjects(
       continue;
     }
     try {
-      const made = await writeRestored(session, resource, { ...remade, object }, { dryRun });
+      const options = { dryRun, replaces: true };
+      const made = await writeRestored(session, resource, { ...remade, object }, options);
       newUids.set(former.metadata.uid ?? "", made.metadata.uid ?? "");
       yield { resource, object: made, notes };
     } catch (error) {

@@ -24,6 +24,7 @@ import { MAX_WRITE_ATTEMPTS, rebaseOnStatus } from "./rebase-on-status.ts";
 import { restoreFields } from "./restore-fields.ts";
 import { findExistingOwners, restoreObject } from "./restore-object.ts";
 import type { RestoredObject } from "./restored-object.ts";
+import { revertChanges } from "./revert-changes.ts";
 import { UNDO_MANAGER, writeRestored } from "./write-restored.ts";
 
 /**
@@ -35,6 +36,8 @@ export interface UndoOptions {
   readonly to?: number | undefined;
   /** The moment to restore: an age such as `10m`, a time or a revision. */
   readonly at?: string | undefined;
+  /** The revision of one change to revert. The later changes of the object stay. */
+  readonly only?: number | undefined;
 }
 
 export interface UndoPlan extends RestoredObject {
@@ -49,9 +52,14 @@ export interface UndoPlan extends RestoredObject {
   /** Whether the object must be created because it no longer exists. */
   readonly isNew: boolean;
   readonly changes: readonly FieldChange[];
+  /** With `only`: the later changes that the undo overwrites, because they concern the same fields. */
+  readonly conflicts?: readonly string[] | undefined;
   /** Store revision at which the contents of a deleted namespace or definition can be read. */
   readonly contentsAt?: number | undefined;
 }
+
+/** Number of changes of one object that are read to find an earlier one. */
+const MAX_CHANGES = 5_000;
 
 const ASSIGNED_FIELDS: Readonly<Record<string, readonly string[]>> = {
   persistentvolumeclaims: ["volumeName"],
@@ -70,8 +78,16 @@ export async function planUndo(
   if (now?.metadata.deletionTimestamp !== undefined) {
     throw new ObjectError(`${key.name} is being deleted: undo it when the deletion is complete`);
   }
-  const { former, undone, revision } = await chooseState(session, target, options);
-  if (!former) throw noEarlierStateError(target, { isThere: now !== undefined, isLast: !!undone });
+  const { only } = options;
+  const { former, undone, revision, conflicts } =
+    now && only !== undefined
+      ? await revertOneChange(session, { ...target, now }, only)
+      : await chooseState(session, target, only === undefined ? options : { to: only - 1 });
+  if (!former)
+    throw noEarlierStateError(target, {
+      isThere: now !== undefined,
+      isLast: !!undone && only === undefined,
+    });
   const present = new CurrentObjects(session);
   if (!now) {
     const remade = await restoreObject(resource, former, present);
@@ -82,7 +98,8 @@ export async function planUndo(
   const metadata = { ...former.metadata, ownerReferences: owners };
   const object = restoreFields(now, withAssignedFields(resource, { ...former, metadata }, now));
   const changes = changedFields(now, object);
-  return { ...target, undone, revision, current: now, object, isNew: false, changes, notes };
+  const restored = { object, notes, changes, conflicts };
+  return { ...target, undone, revision, current: now, isNew: false, ...restored };
 }
 
 /** Kinds whose deletion also deletes other objects that no controller recreates. */
@@ -123,7 +140,7 @@ export async function undo(
 ): Promise<KubeObject> {
   const { calls } = session;
   const { resource, key, current: planned } = undoing;
-  if (!planned) return writeRestored(session, resource, undoing, { dryRun });
+  if (!planned) return writeRestored(session, resource, undoing, { dryRun, replaces: false });
   for (let [object, attempt] = [undoing.object, 1]; ; attempt++) {
     try {
       return await calls.update(resource, key, { object, fieldManager: UNDO_MANAGER, dryRun });
@@ -142,6 +159,35 @@ interface ChosenRevision {
   /** Store revision of the restored state. */
   readonly revision: number;
   readonly undone?: ToldChange | undefined;
+  readonly conflicts?: readonly string[];
+}
+
+async function revertOneChange(
+  { calls }: ObjectSession,
+  { resource, key, now }: Pick<UndoPlan, "resource" | "key"> & { readonly now: KubeObject },
+  revision: number,
+): Promise<ChosenRevision> {
+  const history = await historyOf(calls, resource, key, { limit: MAX_CHANGES });
+  const [undone, ...later] = describeChanges(history)
+    .map((change, at, all) => {
+      const before = at === 0 ? history.first : all[at - 1]?.object;
+      return { ...change, ...key, resource, before };
+    })
+    .filter((change) => change.revision >= revision);
+  if (undone?.revision !== revision) {
+    throw new ObjectError(
+      `revision ${revision} is not among the last ${MAX_CHANGES} changes of ${key.name}`,
+    );
+  }
+  // A deletion may begin with a change that only marks the object.
+  const { object, ...deletion } = undone;
+  const { wanted, conflicts, notes } = revertChanges({
+    now,
+    undone: [object?.metadata.deletionTimestamp ? deletion : undone],
+    others: later.toReversed(),
+  });
+  if (notes.length > 0) throw new ObjectError(`${key.name}: ${notes.join("; ")}`);
+  return { former: wanted, undone, revision: revision - 1, conflicts };
 }
 
 async function chooseState(

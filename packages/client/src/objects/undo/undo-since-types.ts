@@ -12,7 +12,7 @@ export interface UndoSinceOptions {
   readonly by?: string | undefined;
   /** Default: the whole cluster. */
   readonly namespace?: string | undefined;
-  /** Objects to leave as they are, as `TYPE/NAME`. */
+  /** Objects to leave as they are, as `TYPE/NAME`, or as `NAMESPACE/TYPE/NAME` for one namespace. */
   readonly except?: readonly string[] | undefined;
   /** Whether to overwrite what others have changed since. */
   readonly force?: boolean | undefined;

@@ -7,14 +7,14 @@ import type { RestoredObject } from "./restored-object.ts";
 export const UNDO_MANAGER = "sagong-undo";
 
 /**
- * Resolves with the restored object. If a controller has already created an object with the same
- * name, that object is updated.
+ * Resolves with the restored object. With `replaces`, an object with the same name is updated:
+ * controllers create some objects in each new namespace.
  */
 export async function writeRestored(
   { calls }: ObjectSession,
   resource: Resource,
   { object, releasedVolume }: RestoredObject,
-  { dryRun }: { readonly dryRun: boolean },
+  { dryRun, replaces }: { readonly dryRun: boolean; readonly replaces: boolean },
 ): Promise<KubeObject> {
   const write = { fieldManager: UNDO_MANAGER, dryRun };
   if (releasedVolume) {
@@ -24,7 +24,7 @@ export async function writeRestored(
   try {
     return await calls.create(resource, object, write);
   } catch (error) {
-    if (!isApiError(error, "AlreadyExists")) throw error;
+    if (!replaces || !isApiError(error, "AlreadyExists")) throw error;
     const key = keyOf(object);
     const now = await calls.get(resource, key);
     return calls.update(resource, key, { object: restoreFields(now, object), ...write });
