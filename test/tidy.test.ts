@@ -132,6 +132,9 @@ const EXEMPTIONS: readonly {
       "console/src/page/object/object-page.tsx": "the button Show values",
       "console/src/protocol/stream.ts": "the button's request",
       "console/src/server/stream/open-object.ts": "the button's request",
+      "console/src/page/store/key-page.tsx": "the button Show values of a key",
+      "console/src/protocol/calls.ts": "the button's request",
+      "console/src/server/store/read-value.ts": "the button's request",
     },
   },
   // The console shows foreign text only as text.

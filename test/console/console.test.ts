@@ -151,6 +151,29 @@ describe.skipIf(findTool("chromium") === undefined)("sagong console", () => {
     await bar.waitFor({ state: "hidden" });
   });
 
+  it("selects a range of a long table, and forgets a row that leaves the filter", async () => {
+    const items = Array.from({ length: 200 }, (_, index) => ({
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name: `long-${index}`, labels: { app: "long" } },
+    }));
+    await kubectl(["create", "-f", "-"], JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+    const page = await openPage("configmaps?search=app%3Dlong");
+    const bar = page.getByRole("group", { name: "Selected objects" });
+    await page.getByRole("checkbox", { name: "Select long-0" }).click();
+    await page.locator(".table").evaluate((table) => table.scrollTo(0, 145 * 36));
+    await page.getByRole("checkbox", { name: "Select long-149" }).click({ modifiers: ["Shift"] });
+    await bar.getByText("150 selected").waitFor();
+    await kubectl(["label", "configmap/long-1", "app=kept", "--overwrite"]);
+    await bar.getByText("149 selected").waitFor();
+    await bar.getByRole("button", { name: "Delete" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Delete" }).click();
+    await page.getByRole("button", { name: "Done" }).click();
+    const left = await kubectl(["get", "configmaps", "-l", "app", "-o", "name"]);
+    expect(left.trim().split("\n")).toHaveLength(51);
+    expect(left).toContain("configmap/long-1\n");
+  });
+
   it("shows repeated events as one row that links to its object, and markup as plain text", async () => {
     const page = await openPage("events");
     const row = page.getByRole("row", { name: /Strange ×2/ });
@@ -175,7 +198,8 @@ describe.skipIf(findTool("chromium") === undefined)("sagong console", () => {
     await page.keyboard.press("Control+Home");
     await page.keyboard.type("# a comment changes nothing\n");
     await page.getByRole("button", { name: "Show what would change" }).click();
-    await page.getByText("Nothing would change.").waitFor();
+    await page.getByText("No change").waitFor();
+    await page.keyboard.press("Escape");
     await editor.fill(
       `apiVersion: v1\nkind: Pod\nmetadata:\n  name: other\n  namespace: default\n`,
     );

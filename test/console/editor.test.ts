@@ -57,7 +57,12 @@ const WEB = {
     selector: { matchLabels: { app: "web" } },
     template: {
       metadata: { labels: { app: "web" } },
-      spec: { containers: [{ name: "main", image: "none" }] },
+      spec: {
+        containers: [
+          { name: "main", image: "none" },
+          { name: "side", image: "none" },
+        ],
+      },
     },
   },
 };
@@ -73,9 +78,6 @@ describe.skipIf(findTool("chromium") === undefined)("the console's YAML editor",
 
   beforeAll(async () => {
     [browser] = await Promise.all([openBrowser(), cluster.start()]);
-    await kubectl(["apply", "-f", "-"], JSON.stringify(ORDERS));
-    await kubectl(["wait", "--for=condition=Established", `crd/orders.${GROUP}`]);
-    await kubectl(["apply", "-f", "-"], JSON.stringify(ORDER));
     await kubectl(["apply", "-f", "-"], JSON.stringify(WEB));
     console = await openConsole(cluster.kubeconfig);
     page = await (await browser.newContext()).newPage();
@@ -96,6 +98,37 @@ describe.skipIf(findTool("chromium") === undefined)("the console's YAML editor",
     await editor.fill(yaml);
     await page.keyboard.press("Control+End");
   }
+
+  const click = (name: string): Promise<void> =>
+    page.getByRole("button", { name, exact: true }).last().click();
+
+  it("creates a definition together with its first object", async () => {
+    await page.goto(new URL("/#/configmaps", console.address).href);
+    await page.getByRole("button", { name: /^Create/ }).click();
+    await editor.fill([ORDERS, ORDER].map((one) => JSON.stringify(one)).join("\n---\n"));
+    for (const name of ["Show the plan", "Apply", "Done"]) await click(name);
+    expect(await kubectl(["get", "orders", "-o", "name"])).toBe(`order.${GROUP}/first\n`);
+  });
+
+  it("names a misspelled field, and saves a new order", async () => {
+    const web = JSON.parse(await kubectl(["get", "deployment/web", "-o", "json"]));
+    await edit(
+      "deployments.apps/default/web",
+      JSON.stringify({ ...web, spec: { ...web.spec, replica: 2 } }),
+    );
+    await click("Show what would change");
+    await page.getByRole("alert").getByText('unknown field "spec.replica"').waitFor();
+    await page.keyboard.press("Escape");
+    web.spec.template.spec.containers.reverse();
+    await editor.fill(JSON.stringify(web));
+    await click("Show what would change");
+    await page.getByText("containers (order)").waitFor();
+    await checkAccessibility(page);
+    await click("Save");
+    await editor.waitFor({ state: "detached" });
+    const names = "jsonpath={.spec.template.spec.containers[*].name}";
+    expect(await kubectl(["get", "deployment/web", "-o", names])).toBe("side main");
+  });
 
   it("shows and edits the values of a secret only on request", async () => {
     await kubectl(["create", "secret", "generic", "login", "--from-literal=word=sesame"]);

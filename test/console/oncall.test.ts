@@ -87,6 +87,7 @@ class Console {
       .first()
       .click();
     await this.page.getByRole("button", { name: `${name} now` }).click();
+    await this.page.getByRole("button", { name: "Done" }).click();
   }
 
   async kubectl(args: readonly string[], input = ""): Promise<string> {
@@ -225,8 +226,9 @@ describe.skipIf(findTool("chromium") === undefined)("on call with only the conso
     await row.getByText("was deleted by dave at").waitFor();
     await checkAccessibility(shop.page);
     await row.getByRole("button", { name: "Bring it back…" }).click();
-    await row.getByText("Deployment web is created again").waitFor();
-    await row.getByRole("button", { name: "Bring it back now" }).click();
+    await shop.page.getByRole("dialog").getByText("deployment.apps/web").waitFor();
+    await shop.page.getByRole("button", { name: "Bring it back now" }).click();
+    await shop.page.getByRole("button", { name: "Done" }).click();
     await expect
       .poll(() => shop.kubectl(["get", "deployments", "-n", "shop", "-o", "name"]), {
         timeout: 60_000,

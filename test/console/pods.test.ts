@@ -269,7 +269,7 @@ describe.skipIf(findTool("chromium") === undefined)("pods in the console", () =>
     await confirm("Back");
     await editor.fill(CREATED.map((object) => JSON.stringify(object)).join("\n---\n"));
     await confirm("Show the plan");
-    await dialog().getByText("cronjob.batch/report would be created").waitFor();
+    await dialog().getByText("cronjob.batch/report").waitFor();
     expect(await kubectl(["get", "cronjobs", "-o", "name"])).toBe("");
     await confirm("Apply");
     await dialog().getByRole("link", { name: "ingress.networking.k8s.io/door" }).click();
@@ -284,7 +284,7 @@ describe.skipIf(findTool("chromium") === undefined)("pods in the console", () =>
     await page.getByRole("button", { name: "Run now" }).click();
     await confirm("Run now");
     const job = await dialog().getByRole("link").innerText();
-    expect(await field(`job/${job}`, ".metadata.ownerReferences[0].name")).toBe("report");
+    expect(await field(job, ".metadata.ownerReferences[0].name")).toBe("report");
     await confirm("Done");
     await page.getByRole("button", { name: "Suspend" }).click();
     await confirm("Suspend");
@@ -299,7 +299,7 @@ describe.skipIf(findTool("chromium") === undefined)("pods in the console", () =>
     await dialog().getByText("does not leave node/node-1").first().waitFor();
     await confirm("Drain");
     await dialog()
-      .getByText(/web-.* must wait: The disruption budget web/)
+      .getByText(/web-.*must wait: The disruption budget web/)
       .waitFor();
     await confirm("Stop");
     await page.getByRole("button", { name: "Uncordon" }).click();
@@ -311,7 +311,7 @@ describe.skipIf(findTool("chromium") === undefined)("pods in the console", () =>
     await dialog().getByRole("spinbutton", { name: "Replicas" }).fill("0");
     await dialog().getByText("deployment/web: 0 new pods, 1 deleted").waitFor();
     expect(await field("deployment/web", ".spec.replicas")).toBe("1");
-    await confirm("Scale");
+    await page.keyboard.press("Enter");
     await expect.poll(() => field("deployment/web", ".spec.replicas")).toBe("0");
   });
 });

@@ -4,7 +4,7 @@
  */
 import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import type { Browser, Page } from "playwright-core";
+import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { checkAccessibility } from "./support/check-accessibility.ts";
 import { EtcdProcess } from "../support/etcd-process.ts";
@@ -47,6 +47,14 @@ describe.skipIf(!hasTools)("the console's store page", () => {
     if (code !== 0) throw new Error(stderr);
   }
 
+  /** Runs etcdctl as the root user of the etcd. */
+  async function etcdctl(...args: readonly string[]): Promise<string> {
+    const flags = [`--endpoints=${etcd.endpoint}`, "--user=root:secret"];
+    const { code, stdout, stderr } = await run(findTool("etcdctl") ?? "", [...flags, ...args]);
+    if (code !== 0) throw new Error(stderr);
+    return stdout;
+  }
+
   /** Signs in a browser of its own, and goes to the store. */
   async function openStore(kubeconfig: string, flags: readonly string[] = []): Promise<Page> {
     const console = await openConsole(kubeconfig, flags);
@@ -81,33 +89,6 @@ describe.skipIf(!hasTools)("the console's store page", () => {
     await page.getByText('"id": 12345678901234567890').waitFor();
   });
 
-  it("edits and deletes a key with the keyboard, without overwriting another client's changes", async () => {
-    await goTo("store?key=app/name");
-    await page.getByRole("button", { name: "Edit" }).press("Enter");
-    const editor = page.getByRole("textbox", { name: "Value" });
-    await editor.fill("shop");
-    await put("app/name", "changed by another");
-    const confirm = async (action: string): Promise<void> => {
-      await page.getByRole("dialog").getByRole("button", { name: action }).waitFor();
-      await page.keyboard.press("Enter"); // The dialog has the focus.
-    };
-    await page.getByRole("button", { name: "Save" }).press("Enter");
-    await confirm("Replace");
-    await page.getByRole("alert").getByText("changed or deleted in the meantime").waitFor();
-    await page.getByRole("button", { name: "Cancel" }).press("Enter");
-    await page.getByText("changed by another").waitFor();
-
-    await page.getByRole("button", { name: "Edit" }).press("Enter");
-    await editor.fill("shop");
-    await page.getByRole("button", { name: "Save" }).press("Enter");
-    await confirm("Replace");
-    await page.locator("pre").getByText("shop").waitFor();
-    await page.getByRole("button", { name: "Delete" }).press("Enter");
-    await confirm("Delete");
-    await page.getByText("does not exist").waitFor();
-    expect((await cluster.etcdctl(["get", "app/name"])).stdout).toBe("");
-  });
-
   it("decodes Kubernetes objects, and allows changes only after Unlock", async () => {
     await goTo("store?key=/registry/configmaps/default/kube-root-ca.crt");
     await page.locator("pre").getByText("kind: ConfigMap").waitFor();
@@ -117,6 +98,20 @@ describe.skipIf(!hasTools)("the console's store page", () => {
     expect(await remove.isDisabled()).toBe(false);
     await page.getByRole("link", { name: "Change the object instead" }).click();
     await page.getByRole("heading", { name: "kube-root-ca.crt" }).waitFor();
+  });
+
+  it("shows the values of a secret only on request", async () => {
+    await cluster.mustKubectl([
+      "create",
+      "secret",
+      "generic",
+      "login",
+      "--from-literal=word=sesame",
+    ]);
+    await goTo("store?key=/registry/secrets/default/login");
+    await page.locator("pre").getByText("word: '***'").waitFor();
+    await page.getByRole("button", { name: "Show values" }).click();
+    await page.locator("pre").getByText(btoa("sesame")).waitFor();
   });
 
   it("follows the changes of a range", async () => {
@@ -141,10 +136,6 @@ describe.skipIf(!hasTools)("the console's store page", () => {
 
   it("connects to an etcd that requires authentication", async () => {
     await etcd.start(findTool("etcd") ?? "", ["--bcrypt-cost=4"]);
-    const etcdctl = (...args: readonly string[]) =>
-      run(findTool("etcdctl") ?? "", [`--endpoints=${etcd.endpoint}`, ...args], {
-        env: { ETCDCTL_API: "3" },
-      });
     await etcdctl("put", "colour", "blue");
     await etcdctl("user", "add", "root:secret");
     await etcdctl("user", "grant-role", "root", "root");
@@ -163,6 +154,66 @@ describe.skipIf(!hasTools)("the console's store page", () => {
     await tab.getByRole("link", { name: "colour" }).waitFor();
     expect(await tab.getByRole("link", { name: "Pods" }).count()).toBe(0);
     await checkAccessibility(tab);
+  });
+
+  it("creates, edits and deletes keys of an etcd with the keyboard, within the user's role", async () => {
+    await etcdctl("role", "add", "team");
+    await etcdctl("role", "grant-permission", "team", "--prefix", "readwrite", "team/");
+    await etcdctl("role", "grant-permission", "team", "read", "colour");
+    await etcdctl("user", "add", "ann:word");
+    await etcdctl("user", "grant-role", "ann", "team");
+    const value =
+      '{"apiVersion":"v1","metadata":{},\r\n"id":12345678901234567890,\r\n"size":1}\r\n';
+    const lease = /lease (\w+)/.exec(await etcdctl("lease", "grant", "1000"))?.[1] ?? "";
+    await etcdctl("put", `--lease=${lease}`, "team/settings", value);
+    const console = await openConsole(undefined, [
+      `--endpoints=${etcd.endpoint}`,
+      "--user=ann:word",
+    ]);
+    consoles.push(console);
+    const tab = await (await browser.newContext()).newPage();
+    await tab.goto(console.address);
+    await tab.getByRole("alert").getByText("permission denied").first().waitFor();
+    const visit = (query: string) => tab.goto(new URL(`/#/store?${query}`, console.address).href);
+    const dialog = tab.getByRole("dialog");
+    const editor = tab.getByRole("textbox", { name: "Value" });
+    const press = async (name: string, place: Page | Locator = tab): Promise<void> => {
+      await place.getByRole("button", { name, exact: true, disabled: false }).press("Enter");
+    };
+    const read = (key: string): Promise<string> => etcdctl("get", key, "--print-value-only");
+
+    await visit("from=team/");
+    await tab.getByRole("link", { name: "team/settings" }).click();
+    await tab.getByText('"id": 12345678901234567890').waitFor();
+    await press("Edit");
+    await editor.fill((await editor.inputValue()).replace('"size":1', '"size":2'));
+    await press("Save");
+    await press("Replace", dialog);
+    await tab.locator("pre").getByText('"size": 2').waitFor();
+    expect(await read("team/settings")).toBe(`${value.replace('"size":1', '"size":2')}\n`);
+    expect(await etcdctl("lease", "timetolive", "--keys", lease)).toContain("team/settings");
+
+    await visit("create=team/new");
+    await editor.fill("first");
+    await press("Save");
+    await press("Create", dialog);
+    await tab.locator("pre").getByText("first").waitFor();
+    await press("Delete");
+    await dialog.getByText("value: first (gone)").waitFor();
+    await etcdctl("put", "team/new", "second");
+    await press("Delete", dialog);
+    await dialog.getByText("value: second (gone)").waitFor();
+    expect(await read("team/new")).toBe("second\n");
+    await press("Delete", dialog);
+    await tab.getByText("does not exist").waitFor();
+    expect(await read("team/new")).toBe("");
+
+    await visit("key=colour");
+    await tab.locator("pre").getByText("blue").waitFor();
+    await press("Delete");
+    await press("Delete", dialog);
+    await dialog.getByRole("alert").getByText("permission denied").waitFor();
+    expect(await read("colour")).toBe("blue\n");
   });
 
   it.each(["store", "store?follow=yes", "store?key=greeting", "store?create=a"])(

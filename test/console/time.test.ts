@@ -1,6 +1,5 @@
 /**
- * Tests the console's history features in a browser: the timeline, earlier states, and concurrent
- * edits.
+ * Tests the console's history features in a browser: the timeline, earlier states and undo.
  */
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -69,30 +68,8 @@ describe.skipIf(findTool("chromium") === undefined)("history in the console", ()
     await page.goto(new URL(`/#/${moment}${path}`, console.address).href);
   }
 
-  it("saves an edit, unless somebody else has changed the same field", async () => {
-    await visit("deployments.apps/default/web");
-    await page.getByRole("button", { name: "Edit" }).click();
-    const editor = page.getByRole("textbox", { name: "YAML of the object" });
-    await editor.waitFor();
-    const yaml = await kubectl(["get", "deployment", "web", "-o", "yaml"]);
-    const edit = async (replicas: number): Promise<void> => {
-      await editor.fill(yaml.replace(/^ {2}replicas: \d+/m, `  replicas: ${replicas}`));
-      await page.getByRole("button", { name: "Show what would change" }).click();
-    };
-    await edit(-1);
-    await page.getByRole("alert").getByText("spec.replicas: Invalid value: -1").waitFor();
-    await kubectl(["scale", "deployment/web", "--replicas=3"]);
-    await edit(2);
-    await page.getByRole("alert").getByText("spec.replicas: 1 → 3").waitFor();
-    await kubectl(["scale", "deployment/web", "--replicas=1"]);
-    await edit(2);
-    await page.getByRole("button", { name: "Save" }).click();
-    await page.getByRole("button", { name: "Edit" }).waitFor();
-    const path = "jsonpath={.spec.replicas}";
-    expect(await kubectl(["get", "deployment", "web", "-o", path])).toBe("2");
-  });
-
   it("shows changes, warnings and restarts, and groups events that are close in time", async () => {
+    await kubectl(["scale", "deployment/web", "--replicas=2"]);
     await kubectl(["set", "env", "deployment/web", "MODE=bad"]);
     await visit("timeline?namespace=default&hours=1");
     const group = page.getByRole("button", { name: /changes, \d warnings?, \d+ restarts? from/ });
@@ -204,11 +181,54 @@ describe.skipIf(findTool("chromium") === undefined)("history in the console", ()
     const dialog = page.getByRole("dialog");
     await dialog.getByText("namespace/shop: everything in this namespace").waitFor();
     await checkAccessibility(page);
-    await dialog.getByRole("button", { name: "Change 1 object" }).click();
+    await dialog.getByRole("button", { name: "Undo", exact: true }).click();
     await dialog.getByRole("button", { name: "Done" }).click();
     expect(await kubectl(["get", "configmaps", "-n", "shop", "-o", "name"])).toBe(
       "configmap/kube-root-ca.crt\n",
     );
+  });
+
+  it("leaves out an object of one namespace, and lists the deletions of a service account", async () => {
+    const robot = ["--as=system:serviceaccount:default:robot", "--as-group=system:masters"];
+    for (const namespace of ["left", "right"]) {
+      await kubectl(["create", "namespace", namespace]);
+      await kubectl(["create", "configmap", "twin", "-n", namespace]);
+      await kubectl(["delete", "configmap", "twin", "-n", namespace, ...robot]);
+    }
+    await visit("");
+    const deleted = page.getByRole("region", { name: "Deleted" });
+    await deleted
+      .getByText(/twin in right was deleted by system:serviceaccount:default:robot/)
+      .waitFor();
+    await visit("timeline");
+    await page.getByRole("button", { name: "Undo everything since…" }).click();
+    const dialog = page.getByRole("dialog");
+    await dialog.getByRole("combobox").selectOption("system:serviceaccount:default:robot");
+    await dialog.getByRole("button", { name: "Leave out left/configmap/twin" }).click();
+    await dialog.getByRole("button", { name: "Undo", exact: true }).click();
+    await dialog.getByRole("button", { name: "Done" }).click();
+    const twins = ["get", "configmaps", "-A", "--field-selector=metadata.name=twin"];
+    expect(await kubectl([...twins, "-o", "jsonpath={..namespace}"])).toBe("right");
+  });
+
+  it("says before an undo that data is lost, or that the namespace is gone", async () => {
+    const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Mi" } } };
+    const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" } };
+    const manifest = JSON.stringify({ ...claim, spec: { ...spec, volumeName: "disk" } });
+    await kubectl(["create", "-n", "left", "-f", "-"], manifest);
+    await kubectl(["create", "-n", "left", "service", "clusterip", "door", "--tcp=80"]);
+    await kubectl(["delete", "namespace", "left"]);
+    const dialog = page.getByRole("dialog");
+    for (const [path, text] of [
+      ["services/left/door", 'namespaces "left" not found'],
+      ["namespaces/-/left", "the claim gets another volume, without the former data"],
+    ] as const) {
+      await visit(path);
+      await page.getByRole("heading", { name: path.split("/")[2] ?? "", exact: true }).waitFor();
+      await page.getByRole("button", { name: "Bring it back…" }).click();
+      await dialog.getByText(text).waitFor();
+      await dialog.getByRole("button", { name: "Cancel" }).click();
+    }
   });
 
   it("shows the whole console at an earlier time, and then returns to the present", async () => {

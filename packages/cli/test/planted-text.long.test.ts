@@ -168,7 +168,13 @@ it("the console shows the values of a secret only on request", async () => {
     for (const [name, each] of Object.entries(inputs)) {
       if (typeof each === "string") continue;
       const answers = [];
-      for (const input of each) answers.push(await page.call(name, input));
+      for (const input of each) {
+        const answer = await page.call(name === "confirm" ? "preview" : name, input);
+        const { id, canPredict } = JSON.parse(answer.text);
+        answers.push(answer);
+        if (canPredict) answers.push(await page.call("predict", { id }));
+        if (id && name === "confirm") answers.push(await page.call(name, { id }));
+      }
       const leaks = answers.flatMap(({ text }) => leaksOf(text));
       expect({ name, answers, leaks }).toMatchObject({
         answers: expect.arrayContaining([expect.objectContaining({ isOk: true })]),

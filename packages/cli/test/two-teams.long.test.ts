@@ -322,17 +322,20 @@ describe("a team cannot see the other team's data", () => {
       before: JSON.stringify(secret(MARKER)),
       after: JSON.stringify(secret(MARKER, { a: "b" })),
     };
-    const input = { ...place, ...edit, action: "delete", revision: Number(then), isPlan: false };
-    for (const name of ["why", "events", "topology", "plan", "act", "save", "changes", "undo"]) {
-      expect(`${name}: ${await blue.call(name, input)}`).toMatch(/: 40[03] .*forbidden/);
+    for (const name of ["why", "events", "topology", "changes"]) {
+      expect(`${name}: ${await blue.call(name, place)}`).toMatch(/: 40[03] .*forbidden/);
+    }
+    for (const kind of ["edit", "delete", "undo"]) {
+      const intent = { kind, place, places: [place], ...edit, revision: Number(then) };
+      expect(`${kind}: ${await blue.call("preview", intent)}`).toContain("forbidden");
     }
     const node = { type: "nodes", name: SHARED_NODE };
     for (const [name, asked] of [
       ["timeline", { hours: 1 }],
       ["timeline", { hours: 1, namespace: "red" }],
-      ["planUndoSince", { sinceMs: 0 }],
+      ["preview", { kind: "undoSince", sinceMs: 0 }],
       ["deleted", {}],
-      ["planAction", { action: "drain", places: [node] }],
+      ["preview", { kind: "drain", places: [node] }],
       ["topology", node],
       ["nodeUse", node],
       ["storeKeys", { prefix: "/registry/" }],

@@ -16,9 +16,14 @@ const node = { type: "nodes", name: "node-1" };
 export function callInputs(
   yaml: string,
   past: number,
-): { readonly [N in CallName]: readonly ConsoleCalls[N]["input"][] | string } {
+): {
+  readonly [N in CallName]:
+    | readonly ConsoleCalls[N extends "confirm" ? "preview" : N]["input"][]
+    | string;
+} {
   const edit = (password: string, before: string = yaml) => ({
-    ...login,
+    kind: "edit" as const,
+    place: login,
     before,
     after: before.replace(/^ {2}password: .*/m, `  password: ${password}`),
   });
@@ -40,11 +45,9 @@ export function callInputs(
     why: [login, place("pods", "binary"), place("pods", "crasher")],
     events: [login, place("pods", "binary")],
     topology: [login, talker, node],
-    plan: [edit(changed), ...refused],
     fields: [{ type: "secrets", path: ["data"] }],
     nodeUse: [node],
     usage: [node],
-    planAction: [{ action: "drain", places: [node] }],
     containers: [talker],
     ports: [talker],
     forwardPort: [{ ...talker, port: 8080 }],
@@ -53,23 +56,28 @@ export function callInputs(
     moment: [{ atMs: Date.now() }],
     firstMoment: [{}],
     changes: [login],
-    undo: [{ ...login, revision: past + 1, isPlan: true }],
-    planUndoSince: [{ sinceMs: 0, namespace: "default", force: true }],
-    undoSince: "It answers only with a revision",
-    save: [...refused, edit(changed)],
-    create: [changed, `*${MARKER}`].flatMap((password) =>
-      [true, false].map((isPlan) => ({
+    preview: [
+      { kind: "drain", places: [node] },
+      { kind: "undo", place: login, revision: past + 1 },
+      { kind: "undoSince", sinceMs: 0, namespace: "default", force: true },
+      { kind: "deleteKey", key: "/registry/secrets/default/login", isUnlocked: true },
+      ...refused,
+    ],
+    predict: "It follows each preview",
+    // The intents whose previews are confirmed.
+    confirm: [
+      edit(changed),
+      ...[changed, `*${MARKER}`].map((password) => ({
+        kind: "create" as const,
         yaml: JSON.stringify(secret({ data: { password } })),
         namespace: "default",
-        isPlan,
       })),
-    ),
-    act: [{ ...place("secrets", "binary"), action: "delete" }],
+      { kind: "delete", places: [place("secrets", "binary")] },
+    ],
     deleted: [{}],
     storeMembers: [{}],
     storeKeys: [{ from: "/registry/secrets/default/" }],
-    storeValue: "It shows the one key that an administrator of the store opens, like kv get",
-    changeKey: [{ key: "a", modRevision: 0, text: MARKER, isUnlocked: false }],
+    storeValue: [{ key: "/registry/secrets/default/login" }],
   };
 }
 

@@ -21,7 +21,6 @@ const OWN_REFRESH_MS: { readonly [N in CallName]?: (answer: CallOutput<N>) => nu
   search: ({ isLoading }) => (isLoading ? 200 : Infinity),
   cluster: () => Infinity,
   firstMoment: () => Infinity,
-  planAction: () => Infinity,
 };
 
 /** Asks about the shown moment. A new `version` asks again at once. */

@@ -1,6 +1,8 @@
-/** Messages about actions on objects. */
-import type { FieldChange } from "@sagong/api/patch";
-import type { Outcome } from "@sagong/insight/fork";
+/**
+ * Messages about actions. The page previews an intent, and confirms the preview by its ID. No other
+ * call changes the cluster or the store.
+ */
+import type { UndoSinceOptions, UndoSincePlan } from "@sagong/client/objects";
 import type { ObjectLocation } from "./objects.ts";
 
 /**
@@ -25,52 +27,70 @@ export type ObjectAction =
 /** `edit` opens the editor. The page handles it without the server. */
 export type ActionName = ObjectAction | "edit";
 
-export interface ActionRequest extends ObjectLocation {
-  readonly action: ObjectAction;
-  /** Required for `scale`. */
-  readonly replicas?: number | undefined;
-}
+export type Intents = Readonly<Record<ObjectAction, ObjectsIntent>> & {
+  /** `before` is the YAML from the beginning of the edit. */
+  readonly edit: {
+    readonly place: ObjectLocation;
+    readonly before: string;
+    readonly after: string;
+  };
+  /** `namespace` is for objects that name none. Default: that of the kubeconfig. */
+  readonly create: { readonly yaml: string; readonly namespace?: string | undefined };
+  /** Reverts the change of one revision. */
+  readonly undo: { readonly place: ObjectLocation; readonly revision: number } & Consents;
+  readonly undoSince: { readonly sinceMs: number } & Omit<UndoSinceOptions, "since">;
+  /** `modRevision` is that of the beginning of the edit, or 0 for a new key. */
+  readonly putKey: KeyIntent & { readonly text: string; readonly modRevision: number };
+  readonly deleteKey: KeyIntent;
+};
 
-export interface ActionResult {
-  /** Rest of a sentence that begins with the object, for example `is cordoned`. */
-  readonly text: string;
-  /** The object that the action has created. */
-  readonly created?: ObjectLocation | undefined;
-  /** Reasons why a drain is not complete. Repeat the action until there are none. */
-  readonly waiting?: readonly string[] | undefined;
-}
+export type Intent = { [K in keyof Intents]: { readonly kind: K } & Intents[K] }[keyof Intents];
 
-export interface ActionPlanRequest {
-  readonly action: "scale" | "drain";
+export interface ObjectsIntent {
   readonly places: readonly ObjectLocation[];
   /** Required for `scale`. */
   readonly replicas?: number | undefined;
 }
 
-export interface CreateRequest {
-  /** One or more documents. */
-  readonly yaml: string;
-  /** For objects that name no namespace. Default: that of the kubeconfig. */
+export interface KeyIntent {
+  readonly key: string;
+  /** Whether a key of the API server may be changed. */
+  readonly isUnlocked: boolean;
+}
+
+export type Consents = Pick<UndoSinceOptions, "except" | "force" | "deleteData">;
+
+export interface Preview extends Partial<Pick<UndoSincePlan, "conflicts" | "spared">> {
+  readonly id: string;
+  /**
+   * - `outdated`: nothing was written, because this preview differs from the confirmed one.
+   * - `waiting`: some steps are not complete. Confirm again to repeat them.
+   */
+  readonly state: "open" | "outdated" | "waiting" | "done";
+  readonly summary?: string | undefined;
+  readonly steps: readonly Step[];
+  readonly notes: readonly string[];
+  /** The reason why no step is possible. */
+  readonly refusal?: string | undefined;
+  /** Whether the call `predict` knows the effect on pods. */
+  readonly canPredict: boolean;
+}
+
+/** One write. */
+export interface Step {
+  readonly action: "create" | "change" | "delete" | "evict" | "keep";
+  /** For example `deployment.apps/web`, or a key of the store. */
+  readonly about: string;
   readonly namespace?: string | undefined;
-  /** Whether to change nothing, and only say what would happen. */
-  readonly isPlan: boolean;
+  /** The page of a new object. */
+  readonly place?: ObjectLocation | undefined;
+  /** Changed fields, for example `spec.replicas: 2 → 1`. */
+  readonly fields: readonly string[];
+  readonly notes?: readonly string[] | undefined;
+  /** The data that the step destroys. */
+  readonly loss?: string | undefined;
+  /** The reason why the step is refused. The other steps happen without it. */
+  readonly fault?: string | undefined;
+  /** The reason why the step is not complete yet. */
+  readonly waiting?: string | undefined;
 }
-
-export interface CreateResult {
-  /** One result for each object, in the order of the documents. */
-  readonly objects: readonly CreatedObject[];
-  /** Only in a plan that changes something. */
-  readonly outcome?: Outcome | undefined;
-}
-
-export type CreatedObject =
-  | {
-      readonly outcome: "created" | "changed" | "unchanged";
-      /** For example `deployment.apps/web`. */
-      readonly about: string;
-      readonly place: ObjectLocation;
-      /** Only in a plan. */
-      readonly changes: readonly FieldChange[];
-    }
-  /** `about` is empty if the document cannot be read. */
-  | { readonly outcome: "failed"; readonly about: string; readonly message: string };

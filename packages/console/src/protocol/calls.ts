@@ -6,35 +6,14 @@ import type { UsageReport } from "@sagong/client/agent";
 import type { ClusterUsage } from "@sagong/client/objects";
 import type { Outcome } from "@sagong/insight/fork";
 import type { ClusterStatus, LatestChange } from "@sagong/insight/status";
-import type {
-  ActionPlanRequest,
-  ActionRequest,
-  ActionResult,
-  CreateRequest,
-  CreateResult,
-} from "./actions.ts";
+import type { Intent, Preview } from "./actions.ts";
 import type { NodeUsage } from "./nodes.ts";
-import type {
-  EditedObject,
-  EditPlan,
-  Explanation,
-  ObjectEvent,
-  ObjectLocation,
-} from "./objects.ts";
+import type { Explanation, ObjectEvent, ObjectLocation } from "./objects.ts";
 import type { OfferedPort, PortSelection } from "./ports.ts";
 import type { FieldList, FieldQuery } from "./schema.ts";
 import type { SearchQuery, SearchResult } from "./search.ts";
-import type { KeyChange, KeyPage, KeyQuery, StoredValue, StoreMember } from "./store.ts";
-import type {
-  ChangeMark,
-  DeletedObject,
-  IncidentPlan,
-  IncidentRequest,
-  PastMoment,
-  Timeline,
-  TimelineQuery,
-  UndoRequest,
-} from "./timeline.ts";
+import type { KeyPage, KeyQuery, StoredValue, StoreMember } from "./store.ts";
+import type { ChangeMark, DeletedObject, PastMoment, Timeline, TimelineQuery } from "./timeline.ts";
 import type { Topology } from "./topology.ts";
 
 export interface ConsoleCalls {
@@ -60,17 +39,12 @@ export interface ConsoleCalls {
   readonly events: { readonly input: ObjectLocation; readonly output: readonly ObjectEvent[] };
   /** Finds the objects that lead to an object, and those that it needs. */
   readonly topology: { readonly input: ObjectLocation; readonly output: Topology };
-  /**
-   * Previews what saving would change, including the effects on pods and nodes. Changes nothing.
-   */
-  readonly plan: { readonly input: EditedObject; readonly output: EditPlan };
-  /** Performs an action on one object. */
-  readonly act: { readonly input: ActionRequest; readonly output: ActionResult };
-  /** Predicts the effects of scaling workloads or of draining nodes. Changes nothing. */
-  readonly planAction: { readonly input: ActionPlanRequest; readonly output: Outcome };
-  readonly save: { readonly input: EditedObject; readonly output: object };
-  /** Applies YAML documents, or previews what that would change. */
-  readonly create: { readonly input: CreateRequest; readonly output: CreateResult };
+  /** Says what an action would write. Changes nothing. */
+  readonly preview: { readonly input: Intent; readonly output: Preview };
+  /** Simulates a preview's effect on pods and nodes. */
+  readonly predict: { readonly input: Pick<Preview, "id">; readonly output: Outcome };
+  /** Makes the writes of a preview, unless it is outdated. */
+  readonly confirm: { readonly input: Pick<Preview, "id">; readonly output: Preview };
   /** Lists the fields that are allowed at a path in an object. Empty without OpenAPI documents. */
   readonly fields: { readonly input: FieldQuery; readonly output: FieldList };
   /** Reports how much of a node's resources its pods request and use. */
@@ -96,24 +70,14 @@ export interface ConsoleCalls {
   readonly changes: { readonly input: ObjectLocation; readonly output: readonly ChangeMark[] };
   /** Lists objects that somebody has deleted, latest first. */
   readonly deleted: { readonly input: object; readonly output: readonly DeletedObject[] };
-  /** Undoes a change of an object and all later ones. Returns a line for each difference. */
-  readonly undo: { readonly input: UndoRequest; readonly output: readonly string[] };
-  /** Plans the undo of all changes since a time. Changes nothing. */
-  readonly planUndoSince: { readonly input: IncidentRequest; readonly output: IncidentPlan };
-  /** Applies that plan as one change. */
-  readonly undoSince: {
-    readonly input: IncidentRequest & Pick<IncidentPlan, "digest">;
-    readonly output: { readonly revision: number };
-  };
   /** Asks each member of the store for its state. */
   readonly storeMembers: { readonly input: object; readonly output: readonly StoreMember[] };
   readonly storeKeys: { readonly input: KeyQuery; readonly output: KeyPage };
   /** Undefined if the key does not exist. */
   readonly storeValue: {
-    readonly input: { readonly key: string };
+    readonly input: { readonly key: string; readonly revealsSecrets?: boolean };
     readonly output: { readonly value?: StoredValue | undefined };
   };
-  readonly changeKey: { readonly input: KeyChange; readonly output: object };
 }
 
 export type CallName = keyof ConsoleCalls;

@@ -1,6 +1,4 @@
 /** Messages about one object. */
-import type { FieldChange } from "@sagong/api/patch";
-import type { Outcome } from "@sagong/insight/fork";
 import type { Answer } from "@sagong/insight/why";
 import type { ActionName } from "./actions.ts";
 import type { ObjectSummary } from "./summary.ts";
@@ -42,19 +40,4 @@ export interface ObjectEvent {
   readonly reason: string;
   readonly message: string;
   readonly count: number;
-}
-
-/** An edited object, as YAML. */
-export interface EditedObject extends ObjectLocation {
-  /**
-   * The object as it was when the edit began. Used to preserve concurrent changes by other clients.
-   */
-  readonly before: string;
-  readonly after: string;
-}
-
-export interface EditPlan {
-  readonly changes: readonly FieldChange[];
-  /** Undefined if nothing would change. */
-  readonly outcome?: Outcome | undefined;
 }

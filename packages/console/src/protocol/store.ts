@@ -69,23 +69,17 @@ export interface StoredValue {
 export type ValueContent =
   | { readonly kind: "text" | "JSON"; readonly text: string }
   /** An object of the API server. `place` is undefined if the API server does not serve its type. */
-  | { readonly kind: "object"; readonly yaml: string; readonly place?: ObjectLocation | undefined }
+  | {
+      readonly kind: "object";
+      readonly yaml: string;
+      readonly place?: ObjectLocation | undefined;
+      readonly isSecret: boolean;
+    }
   /**
    * The beginning of a value that is binary or too long. `reason` says why the value is not shown
    * in full.
    */
   | { readonly kind: "part"; readonly text: string; readonly reason: string };
-
-/** A change of one key, which fails if somebody else has changed it in the meantime. */
-export interface KeyChange {
-  readonly key: string;
-  /** Revision of the value that the user has seen. 0: the key does not exist. */
-  readonly modRevision: number;
-  /** The new value. Undefined: the key is deleted. */
-  readonly text?: string | undefined;
-  /** Whether a key of the API server may be changed. */
-  readonly isUnlocked: boolean;
-}
 
 /** A change that somebody has made in a followed range. */
 export interface KeyEvent {

@@ -6,7 +6,7 @@ export interface TableQuery {
   readonly type: string;
   /** Default: all namespaces. */
   readonly namespace?: string | undefined;
-  /** Words that a row must contain, see `matchesSearch`. */
+  /** Words that a row must contain, see `parseSearch`. */
   readonly search: string;
   /** Whether to show only objects that are not healthy. */
   readonly isTroubleOnly: boolean;

@@ -1,6 +1,4 @@
 /** The events of a period: the health of workloads, and the changes with their authors. */
-import type { UndoSinceOptions, UndoSincePlan, UndoStep } from "@sagong/client/objects";
-import type { Outcome } from "@sagong/insight/fork";
 import type { ObjectLocation } from "./objects.ts";
 import type { Health } from "./table.ts";
 
@@ -104,33 +102,4 @@ export interface PastMoment {
   readonly revision: number;
   /** The time in RFC 3339 format. */
   readonly time: string;
-}
-
-export interface UndoRequest extends ObjectLocation {
-  /** The undo restores the object's state from before this revision. */
-  readonly revision: number;
-  /** Whether to only preview the change. */
-  readonly isPlan: boolean;
-}
-
-/** Selects the changes that the undo of an incident takes back. */
-export interface IncidentRequest extends Omit<UndoSinceOptions, "since"> {
-  readonly sinceMs: number;
-}
-
-export interface IncidentStep extends Pick<
-  UndoStep,
-  "about" | "namespace" | "action" | "notes" | "loss"
-> {
-  /** Changed fields, for example `spec.replicas: 2 → 1`. */
-  readonly fields: readonly string[];
-}
-
-export interface IncidentPlan extends Omit<UndoSincePlan, "steps"> {
-  readonly steps: readonly IncidentStep[];
-  /** Identifies the plan. The undo is refused if its plan has another digest by then. */
-  readonly digest: string;
-  /** The reason why the API server would refuse the undo. */
-  readonly refusal?: string;
-  readonly outcome?: Outcome;
 }

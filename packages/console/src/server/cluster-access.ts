@@ -13,6 +13,7 @@ import {
 import { isForeignServer } from "@sagong/insight/inquiry";
 import { readClusterStatus } from "@sagong/insight/status";
 import type { ObjectLocation } from "../protocol/objects.ts";
+import { Previews } from "./actions/previews.ts";
 import type { PortForwards } from "./forward/port-forwards.ts";
 import type { Shells } from "./terminal/shells.ts";
 import type { StoreAccess } from "./store/store-access.ts";
@@ -55,6 +56,7 @@ export class ClusterAccess {
   readonly isPast: boolean;
   readonly lasting: AnswerCache = new AnswerCache();
   readonly names: NameIndex = new NameIndex();
+  readonly previews: Previews = new Previews();
   readonly statuses: SharedStatuses;
   readonly #place: ClusterAccessOptions;
   #session: ObjectSession | undefined;

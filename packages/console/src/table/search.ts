@@ -1,4 +1,6 @@
 /** The search field of a table. Pure. */
+import { isApiError } from "@sagong/api";
+import { parseLabelSelector } from "@sagong/api/selectors";
 import type { Cell } from "../protocol/table.ts";
 
 export interface SearchableRow {
@@ -8,37 +10,43 @@ export interface SearchableRow {
   readonly labels: Readonly<Record<string, string>>;
 }
 
+export interface Search {
+  readonly matches: (row: SearchableRow) => boolean;
+  /** The reason why a selector is malformed. Nothing matches then. */
+  readonly fault?: string;
+}
+
+/** Spaces separate words, except around the operators and in the lists of a selector. */
+const WORDS = /(?:\s*(?:[!=]?=|,)\s*|\s+(?:not)?in\s*\([^)]*\)?|\S)+/g;
+const SELECTOR = /^!|=|\sin\s*\(|\snotin\s*\(/;
+
 /**
- * Returns a function that tells whether an object matches all words of a search. A word matches if
- * the namespace, the name or a cell contains it. `key=value` matches a label. `-word` excludes.
+ * A row must match all words. A word matches if the namespace, the name or a cell contains it. A
+ * selector such as `app=web` matches as for `-l`. `-word` excludes.
  */
-export function matchesSearch(search: string): (row: SearchableRow) => boolean {
-  const tests = search
-    .toLowerCase()
-    .split(/\s+/)
-    .filter((word) => word !== "" && word !== "-")
-    .map((word) => (word.startsWith("-") ? negate(matchesWord(word.slice(1))) : matchesWord(word)));
-  return (row) => tests.every((test) => test(row));
+export function parseSearch(search: string): Search {
+  try {
+    const tests = (search.match(WORDS) ?? []).filter((word) => word !== "-").map(matchesWord);
+    return { matches: (row) => tests.every((test) => test(row)) };
+  } catch (error) {
+    if (!isApiError(error)) throw error;
+    return { matches: () => false, fault: error.message };
+  }
 }
 
-type Test = (row: SearchableRow) => boolean;
-
-function negate(test: Test): Test {
-  return (row) => !test(row);
-}
-
-function matchesWord(word: string): Test {
-  const [, key = "", value = ""] = /^([^=]+)=(.*)$/.exec(word) ?? [];
-  const has = (text: string | undefined): boolean => text?.toLowerCase().includes(word) ?? false;
-  return ({ namespace, name, cells, labels }) =>
+function matchesWord(word: string): Search["matches"] {
+  if (word.startsWith("-") && word !== "-") {
+    const excluded = matchesWord(word.slice(1));
+    return (row) => !excluded(row);
+  }
+  if (SELECTOR.test(word)) {
+    const matches = parseLabelSelector(word);
+    return ({ labels }) => matches(labels);
+  }
+  const lower = word.toLowerCase();
+  const has = (text = ""): boolean => text.toLowerCase().includes(lower);
+  return ({ namespace, name, cells }) =>
     has(name) ||
     has(namespace) ||
-    cells.some((cell) => has(typeof cell === "object" ? cell.text : String(cell))) ||
-    (key !== "" && hasLabel(labels, key, value));
-}
-
-function hasLabel(labels: SearchableRow["labels"], key: string, value: string): boolean {
-  return Object.entries(labels).some(
-    ([name, text]) => name.toLowerCase() === key && text.toLowerCase() === value,
-  );
+    cells.some((cell) => has(typeof cell === "object" ? cell.text : String(cell)));
 }

@@ -51,6 +51,20 @@ describe("TableView", () => {
     expect(names(viewOf({ ...ALL, search: "shop -web" }, rows))).toEqual(["api-1"]);
   });
 
+  it.each([
+    ["app=web", ["web-1"]],
+    ["app = web", ["web-1"]],
+    ["app=WEB", []],
+    ["app!=web", ["api-1", "webhook-1"]],
+    ["app in (web, api) -api", ["web-1"]],
+    ["-app=web hook", ["webhook-1"]],
+    ["app=web,!app", []],
+    ["=web", []],
+  ])("matches the selector %s with labels only, as -l does", (search, expected) => {
+    const rows = [{ ...row("webhook-1"), cells: ["app=webhook"] }, row("web-1"), row("api-1")];
+    expect(names(viewOf({ ...ALL, search }, rows))).toEqual(expected);
+  });
+
   it("counts and selects unhealthy objects", () => {
     const rows = [
       row("a", 0, "healthy"),

@@ -5,7 +5,7 @@
 import { compareText, naturalOrder } from "@sagong/base";
 import { isUnhealthy } from "@sagong/insight/state";
 import type { Cell, TableQuery, TableRow } from "../protocol/table.ts";
-import { matchesSearch, type SearchableRow } from "./search.ts";
+import { parseSearch, type SearchableRow } from "./search.ts";
 
 export interface ViewedRow extends TableRow, SearchableRow {
   readonly uid: string;
@@ -32,7 +32,7 @@ export class TableView {
 
   /** `columns`: names of the columns, in the order of the cells. */
   constructor(query: ViewQuery, columns: readonly string[]) {
-    this.#matches = matchesSearch(query.search);
+    this.#matches = parseSearch(query.search).matches;
     this.#isTroubleOnly = query.isTroubleOnly;
     const column = columns.indexOf(query.sort?.column ?? "");
     this.#compare = rowOrder(column < 0 ? undefined : column, query.sort?.isDescending ?? false);

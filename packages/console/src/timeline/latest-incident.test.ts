@@ -10,9 +10,9 @@ function incidentOf(...changes: readonly (readonly [string, number])[]) {
   return latestIncident([{ marks } as unknown as TimelineRow], ["ann", "bob"]);
 }
 
-it("latestIncident() goes back to a pause, or to another user's change", () => {
+it("latestIncident() goes back to a pause, and does not choose among several users", () => {
   const incident = { by: "ann", sinceMs: 600_000 };
   expect(incidentOf(["ann", 1], ["ann", 10], ["ann", 12], ["a controller", 13])).toEqual(incident);
-  expect(incidentOf(["ann", 8], ["bob", 9], ["ann", 10])).toEqual(incident);
+  expect(incidentOf(["ann", 8], ["bob", 9], ["ann", 10])).toEqual({ sinceMs: 480_000 });
   expect(incidentOf()).toBeUndefined();
 });

@@ -1,23 +1,22 @@
-/** Asks before an action, shows its plan if it has one, and then the result for each object. */
+/** Previews an action on objects, and explains it. */
 import { useSignal } from "@preact/signals";
 import { formatCount } from "@sagong/base";
 import type { JSX } from "preact";
-import { useEffect, useRef } from "preact/hooks";
 import type { ObjectAction } from "../../protocol/actions.ts";
 import type { ObjectLocation } from "../../protocol/objects.ts";
-import { Button } from "../ui/button.tsx";
-import { Dialog } from "../ui/dialog.tsx";
-import { ActionPlan } from "./action-plan.tsx";
-import { ActionResults } from "./action-results.tsx";
-import type { Action } from "./actions.ts";
-import { type Progress, performAction } from "./perform-action.ts";
+import { PreviewDialog } from "./preview-dialog.tsx";
 
-interface ActionDialogProps {
-  readonly action: Action & { readonly name: ObjectAction };
+export interface ActionOptions {
+  /** Called when the action has succeeded for all objects. */
+  readonly onDone?: () => void;
+  /** The present number of replicas, as the first value of the field of `scale`. */
+  readonly replicas?: number | undefined;
+}
+
+interface ActionDialogProps extends ActionOptions {
+  readonly kind: ObjectAction;
+  readonly title: string;
   readonly places: readonly ObjectLocation[];
-  /** The present number of replicas, if it is known. */
-  readonly replicas: number | undefined;
-  readonly onClose: (hasChanged: boolean) => void;
 }
 
 const EFFECTS: Readonly<Record<ObjectAction, string>> = {
@@ -37,53 +36,19 @@ const EFFECTS: Readonly<Record<ObjectAction, string>> = {
 };
 
 export function ActionDialog(props: ActionDialogProps): JSX.Element {
-  const { action, places, onClose } = props;
-  const { name, title, isDangerous } = action;
+  const { kind, title, places, onDone } = props;
   const typed = useSignal(String(props.replicas ?? ""));
   const replicas = /^\d+$/.test(typed.value) ? Number(typed.value) : undefined;
-  /** Undefined until the user confirms. */
-  const progress = useSignal<readonly Progress[] | undefined>(undefined);
-  const stop = useRef(new AbortController());
-  useEffect(() => () => stop.current.abort(), []);
-  const canStart = name !== "scale" || replicas !== undefined;
-  const start = async (): Promise<void> => {
-    const { signal } = stop.current;
-    const onProgress = (all: readonly Progress[]): void => {
-      progress.value = all;
-    };
-    await performAction({ action: name, replicas }, places, { signal, onProgress });
-    // The page itself shows the result for one object.
-    const [only, ...others] = progress.value ?? [];
-    const isShown =
-      only?.kind === "done" && others.length === 0 && name !== "run" && name !== "drain";
-    if (isShown && !signal.aborted) onClose(true);
-  };
-  const close = (): void => onClose(progress.value !== undefined);
-  const isRunning = progress.value?.some(({ kind }) => kind === "waiting");
-  const actions = (
-    <>
-      <Button onClick={close}>{progress.value ? (isRunning ? "Stop" : "Done") : "Cancel"}</Button>
-      {!progress.value && (
-        <Button
-          variant={isDangerous ? "danger" : "primary"}
-          disabled={!canStart}
-          onClick={() => void start()}
-        >
-          {title}
-        </Button>
-      )}
-    </>
-  );
   // The subject follows the verb: `Run report now`.
   const subject = places.length === 1 ? places[0]?.name : formatCount(places.length, "object");
   return (
-    <Dialog
+    <PreviewDialog
       title={title.replace(/^\S+/, (verb) => `${verb} ${subject}`)}
-      onClose={close}
-      actions={actions}
-      isWide={name === "drain" || name === "scale"}
+      verb={title}
+      intent={kind === "scale" && replicas === undefined ? undefined : { kind, places, replicas }}
+      onDone={onDone}
     >
-      {!progress.value && name === "scale" && (
+      {kind === "scale" && (
         <label class="dialog-field">
           Replicas
           <input
@@ -91,17 +56,10 @@ export function ActionDialog(props: ActionDialogProps): JSX.Element {
             min={0}
             value={typed.value}
             onInput={({ currentTarget }) => (typed.value = currentTarget.value)}
-            onKeyDown={({ key }) => key === "Enter" && canStart && void start()}
           />
         </label>
       )}
-      {!progress.value && <p class="dim">{EFFECTS[name]}</p>}
-      {(progress.value || places.length > 1) && (
-        <ActionResults places={places} progress={progress.value} onLeave={close} />
-      )}
-      {!progress.value && canStart && (name === "scale" || name === "drain") && (
-        <ActionPlan key={replicas} request={{ action: name, places, replicas }} />
-      )}
-    </Dialog>
+      <p class="dim">{EFFECTS[kind]}</p>
+    </PreviewDialog>
   );
 }

@@ -4,8 +4,6 @@ import { Hourglass, Lightbulb, TriangleAlert } from "lucide-preact";
 import type { JSX } from "preact";
 import type { Explanation as ExplanationData, ObjectLocation } from "../../protocol/objects.ts";
 import type { Health } from "../../protocol/table.ts";
-import { past } from "../past.ts";
-import { UndoButton } from "./undo-button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Icon } from "../ui/icon.tsx";
 import { StateMark } from "../ui/state-mark.tsx";
@@ -23,10 +21,15 @@ interface ExplanationProps {
   readonly explanation: ExplanationData | undefined;
   readonly place: ObjectLocation;
   readonly state: Health | undefined;
-  readonly onUndo: () => void;
+  readonly offerUndo: (change: NonNullable<Answer["change"]>) => JSX.Element;
 }
 
-export function Explanation({ explanation, place, state, onUndo }: ExplanationProps): JSX.Element {
+export function Explanation({
+  explanation,
+  place,
+  state,
+  offerUndo,
+}: ExplanationProps): JSX.Element {
   if (!explanation) return <div class="explanation-line" />;
   const { answer, places, help, unseen } = explanation;
   const unchecked = answer.unchecked ?? unseen;
@@ -39,7 +42,7 @@ export function Explanation({ explanation, place, state, onUndo }: ExplanationPr
           answer={answer}
           places={places}
           current={place}
-          onUndo={onUndo}
+          offerUndo={offerUndo}
           state={state}
           root={root === answer || !isFailing ? undefined : root}
         />
@@ -115,8 +118,8 @@ interface CauseProps {
   readonly places?: Readonly<Record<string, ObjectLocation>>;
   /** The object that this page shows. It is not linked. */
   readonly current?: ObjectLocation;
-  /** Called after an undo. Default: changes cannot be undone here. */
-  readonly onUndo?: () => void;
+  /** Default: changes cannot be undone here. */
+  readonly offerUndo?: ExplanationProps["offerUndo"];
   /** The state of the outermost object. Its problems get the same mark. */
   readonly state?: Health | undefined;
   /** The cause to point out. */
@@ -125,7 +128,7 @@ interface CauseProps {
 
 /** An answer and its causes. Also used for the results of predictions. */
 export function Cause({ answer, ...context }: CauseProps): JSX.Element {
-  const { places, current, onUndo, state, root } = context;
+  const { places, current, offerUndo, state, root } = context;
   const {
     about,
     alike = [],
@@ -157,14 +160,7 @@ export function Cause({ answer, ...context }: CauseProps): JSX.Element {
         )}
       </p>
       {evidence.length > 0 && <pre>{evidence.join("\n")}</pre>}
-      {change && !change.source && onUndo && !past.value && (
-        <UndoButton
-          key={change.revision}
-          place={change}
-          revision={change.revision}
-          onUndo={onUndo}
-        />
-      )}
+      {change && !change.source && offerUndo?.(change)}
       {causes.length > 0 && (
         <ul class="causes">
           {causes.map((cause, index) => (

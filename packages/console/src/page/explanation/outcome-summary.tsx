@@ -1,5 +1,4 @@
-/** The effects of a change: changed fields, pods of each workload, and what it breaks or repairs. */
-import { type FieldChange, fieldChangeText } from "@sagong/api/patch";
+/** The effects of a change: pods of each workload, and what it breaks or repairs. */
 import { formatCount } from "@sagong/base";
 import type { Outcome, WorkloadOutcome } from "@sagong/insight/fork";
 import { type Answer, firstCause } from "@sagong/insight/why";
@@ -7,18 +6,12 @@ import type { JSX } from "preact";
 import { StateMark } from "../ui/state-mark.tsx";
 import { Cause } from "./explanation.tsx";
 
-interface OutcomeSummaryProps {
-  readonly changes?: readonly FieldChange[];
-  readonly outcome: Outcome;
-}
-
-export function OutcomeSummary({ changes = [], outcome }: OutcomeSummaryProps): JSX.Element {
+export function OutcomeSummary({ outcome }: { readonly outcome: Outcome }): JSX.Element {
   const { workloads, blocked, waiting, budgets, breaks, repairs, unseen, isAtRest } = outcome;
   const delays = [...blocked, ...waiting];
   const damage = withoutRepeatedCauses([...breaks, ...budgets], delays);
   return (
     <div class="outcome" role="status">
-      <FieldChanges changes={changes} />
       {workloads.length === 0 && <p>No pods would be created, deleted or moved.</p>}
       {workloads.length > 0 && (
         <ul class="causes">
@@ -60,23 +53,6 @@ function withoutRepeatedCauses(
     known.add(cause);
     return answer;
   });
-}
-
-export function FieldChanges({
-  changes,
-}: {
-  readonly changes: readonly FieldChange[];
-}): JSX.Element | null {
-  if (changes.length === 0) return null;
-  return (
-    <ul class="field-changes">
-      {changes.map((change) => (
-        <li key={change.field} class="mono">
-          {fieldChangeText(change)}
-        </li>
-      ))}
-    </ul>
-  );
 }
 
 function Workload({ workload }: { readonly workload: WorkloadOutcome }): JSX.Element {

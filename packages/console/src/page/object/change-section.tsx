@@ -6,7 +6,7 @@ import type { ChangeMark } from "../../protocol/timeline.ts";
 import { past } from "../past.ts";
 import { tableLink } from "../route.ts";
 import { MarkList } from "../timeline/mark-list.tsx";
-import { UndoButton } from "../explanation/undo-button.tsx";
+import { UndoButton } from "../actions/undo-button.tsx";
 import { LinkButton } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { EmptyState } from "../ui/empty-state.tsx";

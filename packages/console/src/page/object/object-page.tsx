@@ -9,6 +9,7 @@ import { Loading } from "../ui/loading.tsx";
 import { unsavedEditors } from "../unsaved-text.ts";
 import { useCall } from "../use-call.ts";
 import { useData } from "../use-data.ts";
+import { UndoButton } from "../actions/undo-button.tsx";
 import { DeletionNote } from "./change-section.tsx";
 import { Explanation } from "../explanation/explanation.tsx";
 import { ObjectHeader } from "./object-header.tsx";
@@ -98,7 +99,9 @@ function FoundPage({ place, typeTitle, found, isGone, onReveal }: FoundPageProps
             explanation={output}
             place={place}
             state={state}
-            onUndo={() => round.value++}
+            offerUndo={(change) => (
+              <UndoButton place={change} revision={change.revision} onUndo={() => round.value++} />
+            )}
           />
         </ObjectTabs>
       </div>

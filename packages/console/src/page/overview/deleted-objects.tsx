@@ -3,7 +3,7 @@ import type { JSX } from "preact";
 import { ErrorNote } from "../error-note.tsx";
 import { deletionText } from "../object/change-section.tsx";
 import { objectLink } from "../route.ts";
-import { UndoButton } from "../explanation/undo-button.tsx";
+import { UndoButton } from "../actions/undo-button.tsx";
 import { Card } from "../ui/card.tsx";
 import { useCall } from "../use-call.ts";
 

@@ -6,7 +6,7 @@ import type { Answer } from "@sagong/insight/why";
 import { History, Lightbulb } from "lucide-preact";
 import type { JSX } from "preact";
 import { past } from "../past.ts";
-import { UndoButton } from "../explanation/undo-button.tsx";
+import { UndoButton } from "../actions/undo-button.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Icon } from "../ui/icon.tsx";

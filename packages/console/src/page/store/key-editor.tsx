@@ -4,12 +4,11 @@
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import type { StoredValue } from "../../protocol/store.ts";
-import { ErrorNote } from "../error-note.tsx";
+import { keepLineEnds } from "../../store/keep-line-ends.ts";
 import { STORE, tableLink } from "../route.ts";
-import { call } from "../session.ts";
 import { Button } from "../ui/button.tsx";
 import { useUnsavedText } from "../unsaved-text.ts";
-import { Confirmation } from "./confirmation.tsx";
+import { previewKeyChange } from "./preview-key-change.tsx";
 
 interface KeyEditorProps {
   readonly name: string;
@@ -22,22 +21,17 @@ interface KeyEditorProps {
 export function KeyEditor(props: KeyEditorProps): JSX.Element {
   const { name, value, isUnlocked = false, onClose } = props;
   const key = useSignal(name);
-  const saved = useSignal(value && "text" in value.content ? value.content.text : "");
+  const original = value && "text" in value.content ? value.content.text : "";
+  const saved = useSignal(original.replaceAll(/\r\n?/g, "\n"));
   const text = useSignal(saved.peek());
   useUnsavedText(text.value !== saved.value);
-  const isAsking = useSignal(false);
-  const error = useSignal<unknown>(undefined);
-  const save = async (): Promise<void> => {
-    isAsking.value = false;
-    try {
-      const modRevision = value?.modRevision ?? 0;
-      await call("changeKey", { key: key.value, modRevision, text: text.value, isUnlocked });
+  const save = (): void => {
+    const put = { key: key.value, text: keepLineEnds(original, text.value), isUnlocked };
+    previewKeyChange({ kind: "putKey", modRevision: value?.modRevision ?? 0, ...put }, () => {
       saved.value = text.value;
       if (value) onClose();
-      else location.hash = tableLink(STORE, { key: key.value });
-    } catch (reason) {
-      error.value = reason;
-    }
+      else location.hash = tableLink(STORE, { key: put.key });
+    });
   };
   const cancel = (): void => {
     text.value = saved.value;
@@ -48,7 +42,7 @@ export function KeyEditor(props: KeyEditorProps): JSX.Element {
       class="card key-editor"
       onSubmit={(event) => {
         event.preventDefault();
-        isAsking.value = true;
+        save();
       }}
     >
       {!value && (
@@ -70,21 +64,12 @@ export function KeyEditor(props: KeyEditorProps): JSX.Element {
           onInput={({ currentTarget }) => (text.value = currentTarget.value)}
         />
       </label>
-      <ErrorNote error={error.value} />
       <div class="button-row">
         <Button type="submit" variant="primary">
           Save
         </Button>
         <Button onClick={cancel}>Cancel</Button>
       </div>
-      {isAsking.value && (
-        <Confirmation
-          question={value ? `Replace the value of ${key.value}?` : `Create ${key.value}?`}
-          action={value ? "Replace" : "Create"}
-          onConfirm={() => void save()}
-          onCancel={() => (isAsking.value = false)}
-        />
-      )}
     </form>
   );
 }

@@ -1,10 +1,11 @@
 /** The page for one store key. Shows the current value and the available actions. */
 import { useSignal } from "@preact/signals";
-import { Lock, LockOpen, Pencil, SearchX } from "lucide-preact";
+import { Lock, LockOpen, Pencil, SearchX, Trash2 } from "lucide-preact";
 import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
 import type { StoredValue, ValueContent } from "../../protocol/store.ts";
 import { indentJson } from "../../store/indent-json.ts";
+import { RevealButton, type RevealProps } from "../object/reveal-button.tsx";
 import { objectLink } from "../route.ts";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -15,15 +16,17 @@ import { Loading } from "../ui/loading.tsx";
 import { PageHeader } from "../ui/page-header.tsx";
 import { unsavedEditors } from "../unsaved-text.ts";
 import { useCall } from "../use-call.ts";
-import { DeleteButton } from "./delete-button.tsx";
 import { KeyEditor } from "./key-editor.tsx";
 import { keyPath } from "./key-path.ts";
+import { previewKeyChange } from "./preview-key-change.tsx";
 import { sizeText } from "./size-text.ts";
 import { useKeyChanges } from "./use-key-changes.ts";
 
 export function KeyPage({ name }: { readonly name: string }): JSX.Element {
   const changes = useKeyChanges({ from: name, to: `${name}\\x00` });
-  const { output, error } = useCall("storeValue", { key: name }, changes.output?.revision).value;
+  const isRevealed = useSignal(false);
+  const input = { key: name, revealsSecrets: isRevealed.value };
+  const { output, error } = useCall("storeValue", input, changes.output?.revision).value;
   // A deleted key stays for as long as its editor has typed text.
   const shown = useRef<StoredValue | undefined>(undefined);
   if (output?.value || unsavedEditors.value === 0) shown.current = output?.value;
@@ -36,13 +39,19 @@ export function KeyPage({ name }: { readonly name: string }): JSX.Element {
         {output && !output.value && (
           <EmptyState icon={SearchX} title="This key does not exist, or was deleted" />
         )}
-        {value && <Value value={value} />}
+        {value && (
+          <Value
+            value={value}
+            isHidden={!isRevealed.value}
+            onReveal={(is) => (isRevealed.value = is)}
+          />
+        )}
       </div>
     </article>
   );
 }
 
-function Value({ value }: { readonly value: StoredValue }): JSX.Element {
+function Value({ value, ...reveal }: RevealProps & { readonly value: StoredValue }): JSX.Element {
   const { content, isGuarded, createRevision, modRevision, version, lease, sizeBytes } = value;
   const isUnlocked = useSignal(false);
   /** The value when the edit began. */
@@ -68,6 +77,7 @@ function Value({ value }: { readonly value: StoredValue }): JSX.Element {
   ];
   const actions = (
     <>
+      {content.kind === "object" && content.isSecret && <RevealButton {...reveal} />}
       {isGuarded && (
         <Button
           isSmall
@@ -88,7 +98,17 @@ function Value({ value }: { readonly value: StoredValue }): JSX.Element {
           Edit
         </Button>
       )}
-      <DeleteButton value={value} isDisabled={!isChangeable} isUnlocked={isUnlocked.value} />
+      <Button
+        isSmall
+        variant="danger"
+        icon={Trash2}
+        disabled={!isChangeable}
+        onClick={() =>
+          previewKeyChange({ kind: "deleteKey", key: value.key, isUnlocked: isUnlocked.value })
+        }
+      >
+        Delete
+      </Button>
     </>
   );
   return (

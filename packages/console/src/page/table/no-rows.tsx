@@ -1,6 +1,7 @@
 /** Takes the place of a table's rows while there are none, and says what to do. */
 import { CircleCheck, SearchX } from "lucide-preact";
 import type { JSX } from "preact";
+import { parseSearch } from "../../table/search.ts";
 import { CREATE_ACTION } from "../actions/actions.ts";
 import { startAction } from "../actions/start-action.tsx";
 import { past } from "../past.ts";
@@ -54,11 +55,11 @@ export function NoRows(
     return (
       <EmptyState
         icon={SearchX}
-        title={`None of the ${content.total} objects match`}
+        title={parseSearch(search).fault ?? `None of the ${content.total} objects match`}
         actions={showAll}
       >
-        The filter looks at names, namespaces and all other cells. For a label, type{" "}
-        <code>app=web</code>.
+        The filter looks at names, namespaces and all other cells. For labels, type a selector such
+        as <code>app=web</code>.
       </EmptyState>
     );
   }

@@ -1,5 +1,8 @@
-/** The selected rows of a table. They are known by name, so they stay selected while rows move. */
-import { useSignal } from "@preact/signals";
+/**
+ * The selected rows of a table. They are known by name, so they stay selected while rows move. Only
+ * rows that the page has are selected, so no action reaches a row that has left the filter.
+ */
+import type { Signal } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { ObjectLocation } from "../../protocol/objects.ts";
 import type { TableRow } from "../../protocol/table.ts";
@@ -20,45 +23,40 @@ export interface RowSelection {
   readonly handleKey: (event: KeyboardEvent, index: number) => boolean;
 }
 
-/** A new `filter` clears the selection, so that no action reaches a row that is filtered out. */
 export function useSelection(
-  type: string,
-  content: TableContent | undefined,
+  selected: Signal<ReadonlySet<string>>,
+  { type, content }: { readonly type: string; readonly content: TableContent | undefined },
+  /** A new filter clears the selection. */
   filter: string,
 ): RowSelection {
-  const selected = useSignal<ReadonlyMap<string, ObjectLocation>>(new Map());
-  const anchor = useRef<number | undefined>(undefined);
+  /** Key of the row that was toggled last. */
+  const anchor = useRef<string | undefined>(undefined);
   const { rows = [], first = 0, matching = 0 } = content ?? {};
   const canSelectAll = rows.length > 0 && rows.length === matching;
+  const has = (row: TableRow): boolean => selected.value.has(keyOf(row));
+  const chosen = rows.filter(has);
+  const select = (some: readonly TableRow[]): void => {
+    selected.value = new Set(some.map(keyOf));
+  };
   const clear = (): void => {
     anchor.current = undefined;
-    if (selected.value.size > 0) selected.value = new Map();
+    select([]);
   };
-  useLayoutEffect(clear, [filter]);
   useLayoutEffect(() => {
-    if (selected.value.size === 0 || rows.length < matching) return;
-    const present = new Set(rows.map(keyOf));
-    const kept = [...selected.value].filter(([key]) => present.has(key));
-    if (kept.length < selected.value.size) selected.value = new Map(kept);
+    if (chosen.length < selected.value.size) select(chosen);
   }, [rows]);
+  useLayoutEffect(clear, [filter]);
   const add = (from: number, to: number): void => {
-    const range = rows.slice(
-      Math.max(0, Math.min(from, to) - first),
-      Math.max(from, to) - first + 1,
-    );
-    const added = range.map(
-      (row) => [keyOf(row), { type, namespace: row.namespace, name: row.name }] as const,
-    );
-    selected.value = new Map([...selected.value, ...added]);
+    const start = Math.max(0, Math.min(from, to) - first);
+    select([...chosen, ...rows.slice(start, Math.max(from, to) - first + 1)]);
   };
-  const has = (row: TableRow): boolean => selected.value.has(keyOf(row));
   const toggle = (index: number, isRange: boolean): void => {
     const row = rows[index - first];
     if (!row) return;
-    if (has(row))
-      selected.value = new Map([...selected.value].filter(([key]) => key !== keyOf(row)));
-    else add(isRange ? (anchor.current ?? index) : index, index);
-    anchor.current = index;
+    const from = isRange ? rows.findIndex((one) => keyOf(one) === anchor.current) : -1;
+    if (has(row)) select(chosen.filter((one) => one !== row));
+    else add(from < 0 ? index : first + from, index);
+    anchor.current = keyOf(row);
   };
   const selectAll = (): void => add(0, matching - 1);
   const handleKey = (
@@ -72,7 +70,7 @@ export function useSelection(
     else return false;
     return true;
   };
-  const places = [...selected.value.values()];
+  const places = chosen.map(({ namespace, name }) => ({ type, namespace, name }));
   return { places, canSelectAll, has, toggle, add, selectAll, clear, handleKey };
 }
 

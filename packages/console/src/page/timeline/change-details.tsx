@@ -9,8 +9,8 @@ import { ErrorNote } from "../error-note.tsx";
 import { hasHistory } from "../frame-data.ts";
 import { goToTime } from "../past.ts";
 import { Button } from "../ui/button.tsx";
-import { UndoButton } from "../explanation/undo-button.tsx";
-import type { IncidentStart } from "./undo-since-dialog.tsx";
+import { UndoButton } from "../actions/undo-button.tsx";
+import type { IncidentStart } from "../../timeline/latest-incident.ts";
 
 interface ChangeDetailsProps {
   readonly place: ObjectLocation;
@@ -32,7 +32,8 @@ export function ChangeDetails(props: ChangeDetailsProps): JSX.Element {
       </ul>
       {rollout && <p class="dim">{rolloutText(rollout, atMs)}</p>}
       {hasHistory.value && (
-        <UndoButton place={place} revision={revision} onUndo={onUndo}>
+        <div class="button-row">
+          <UndoButton place={place} revision={revision} onUndo={onUndo} />
           {onUndoSince && Number.isFinite(atMs) && (
             <Button isSmall icon={Undo2} onClick={() => onUndoSince({ sinceMs: atMs, by: user })}>
               Undo everything from here…
@@ -49,7 +50,7 @@ export function ChangeDetails(props: ChangeDetailsProps): JSX.Element {
           >
             Show the cluster before it
           </Button>
-        </UndoButton>
+        </div>
       )}
       <ErrorNote error={error.value} />
     </div>

@@ -10,7 +10,7 @@ import { kindIcon } from "../ui/kind-icon.ts";
 import { timeOfDayText } from "../ui/time.tsx";
 import { groupsOf, Lane, type LaneRange, shareOf } from "./lane.tsx";
 import { MarkList } from "./mark-list.tsx";
-import type { IncidentStart } from "./undo-since-dialog.tsx";
+import type { IncidentStart } from "../../timeline/latest-incident.ts";
 import { useDragSelection } from "./use-drag-selection.ts";
 
 /** Least distance between two labels of the axis. */

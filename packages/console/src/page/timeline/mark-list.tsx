@@ -15,7 +15,7 @@ import { objectLink } from "../route.ts";
 import { Icon } from "../ui/icon.tsx";
 import { ChangeDetails } from "./change-details.tsx";
 import { changeText, objectText, timeText } from "./mark-text.ts";
-import type { IncidentStart } from "./undo-since-dialog.tsx";
+import type { IncidentStart } from "../../timeline/latest-incident.ts";
 
 interface MarkListProps {
   /** The object to which the changes belong. */

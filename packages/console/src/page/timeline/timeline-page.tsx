@@ -3,8 +3,9 @@ import { useSignal } from "@preact/signals";
 import { ChartGantt, Undo2 } from "lucide-preact";
 import type { JSX } from "preact";
 import type { Timeline } from "../../protocol/timeline.ts";
-import { latestIncident } from "../../timeline/latest-incident.ts";
+import { type IncidentStart, latestIncident } from "../../timeline/latest-incident.ts";
 import { fitToData, keepWithin, rowsInView, type TimeView } from "../../timeline/time-view.ts";
+import { showDialog } from "../actions/preview-dialog.tsx";
 import { hasHistory } from "../frame-data.ts";
 import { past } from "../past.ts";
 import { changeSettings, type Route } from "../route.ts";
@@ -17,7 +18,7 @@ import { PageHeader } from "../ui/page-header.tsx";
 import { useCall } from "../use-call.ts";
 import { Lanes } from "./lanes.tsx";
 import { Legend } from "./legend.tsx";
-import { type IncidentStart, UndoSinceDialog } from "./undo-since-dialog.tsx";
+import { UndoSinceDialog } from "./undo-since-dialog.tsx";
 import { ZoomControls } from "./zoom-controls.tsx";
 
 const PERIODS = [
@@ -34,12 +35,12 @@ export function TimelinePage({ settings }: Pick<Route, "settings">): JSX.Element
   const query = { namespace, hours: Number(hours) || MAX_HOURS };
   const { output: timeline, error } = useCall("timeline", query, undos.value).value;
   const refresh = (): void => void undos.value++;
-  const incident = useSignal<IncidentStart | undefined>(undefined);
   const zoomed = timeline && zoomedView(timeline, settings);
   const view = timeline && (zoomed ?? (hours === "" ? fitToData(timeline) : timeline));
   const suggested = timeline && latestIncident(timeline.rows, timeline.users);
   const undoSince = (start: IncidentStart | undefined): void => {
-    incident.value = start;
+    if (start && timeline)
+      showDialog(<UndoSinceDialog {...{ start, namespace, timeline }} onUndo={refresh} />);
   };
   return (
     <section
@@ -67,16 +68,6 @@ export function TimelinePage({ settings }: Pick<Route, "settings">): JSX.Element
           />
         )}
       </div>
-      {incident.value && (
-        <UndoSinceDialog
-          start={incident.value}
-          namespace={namespace}
-          users={timeline?.users ?? []}
-          sinceOf={(user) => latestIncident(timeline?.rows ?? [], [user])?.sinceMs}
-          onUndo={refresh}
-          onClose={() => undoSince(undefined)}
-        />
-      )}
     </section>
   );
 }

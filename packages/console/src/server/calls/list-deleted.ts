@@ -1,5 +1,6 @@
 /** Lists deleted objects from the cluster's history. */
 import { isApiError } from "@sagong/api";
+import { isBuiltInUser } from "@sagong/api/access";
 import {
   deletionsOf,
   type ObjectDeletion,
@@ -32,7 +33,7 @@ const TYPES: readonly string[] = [
 const MAX_SHOWN = 20;
 
 /**
- * Lists objects that a person has deleted and that do not exist now, latest first. Empty unless the
+ * Lists objects that people or their programs have deleted and that do not exist now, latest first. Empty unless the
  * API server is Sagong's, because other servers keep no history.
  */
 export async function listDeleted(
@@ -46,7 +47,7 @@ export async function listDeleted(
       const { kind } = resource;
       const deletions = await readDeletions(cluster, resource);
       return deletions
-        .filter(({ user }) => !user?.startsWith("system:"))
+        .filter(({ user = "" }) => !isBuiltInUser(user))
         .map(({ namespace, name, revision, time = "", user = "somebody" }) => {
           const place = { type, kind, namespace, name };
           return { ...place, revision, atMs: Date.parse(time), author: user };

@@ -1,5 +1,12 @@
 /** Reads the value of a key, in the form that people can read best. */
-import { type ApiError, isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
+import {
+  type ApiError,
+  hideSecretValues,
+  isApiError,
+  isSecret,
+  type KubeObject,
+  qualifiedResource,
+} from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
 import { ObjectCodec, STORE_ROOT, storedKindOf } from "@sagong/apiserver/storage";
 import {
@@ -12,6 +19,7 @@ import {
 } from "@sagong/base";
 import { withoutManagedFields, yamlText } from "@sagong/client/objects";
 import type { KeyValue } from "@sagong/kv/client";
+import type { CallInput } from "../../protocol/calls.ts";
 import type { ObjectLocation } from "../../protocol/objects.ts";
 import type { StoredValue, ValueContent } from "../../protocol/store.ts";
 import { keyText } from "../../store/key-text.ts";
@@ -30,7 +38,7 @@ const BINARY = /(?![\t\n\r])\p{Cc}/u;
 
 /** `value` is undefined if the key does not exist. */
 export async function readValue(
-  { key }: { readonly key: string },
+  { key, revealsSecrets = false }: CallInput<"storeValue">,
   cluster: ClusterAccess,
 ): Promise<{ readonly value?: StoredValue | undefined }> {
   const bytes = parseKey(key);
@@ -38,7 +46,7 @@ export async function readValue(
     client.range({ key: bytes }, { timeoutMs: TIMEOUT_MS }),
   );
   const [found] = kvs;
-  return { value: found && describeValue(found, cluster) };
+  return { value: found && describeValue(found, cluster, revealsSecrets) };
 }
 
 /**
@@ -48,7 +56,7 @@ export function isApiServerKey(key: string): boolean {
   return key.startsWith(`${STORE_ROOT}/`);
 }
 
-function describeValue(found: KeyValue, cluster: ClusterAccess): StoredValue {
+function describeValue(found: KeyValue, cluster: ClusterAccess, reveals: boolean): StoredValue {
   const { createRevision, modRevision, version, lease, value } = found;
   const key = keyText(found.key);
   return {
@@ -58,18 +66,22 @@ function describeValue(found: KeyValue, cluster: ClusterAccess): StoredValue {
     version,
     lease: lease === 0n ? undefined : lease.toString(16),
     sizeBytes: value.length,
-    content: contentOf(key, value, cluster),
+    content: contentOf({ key, value }, cluster, reveals),
     isGuarded: isApiServerKey(key),
   };
 }
 
-function contentOf(key: string, value: Uint8Array, cluster: ClusterAccess): ValueContent {
+function contentOf(
+  { key, value }: { readonly key: string; readonly value: Uint8Array },
+  cluster: ClusterAccess,
+  reveals: boolean,
+): ValueContent {
   const part = keyText(value.subarray(0, PART_BYTES));
   try {
     const object = decodeObject(key, value);
     if (object) {
-      const yaml = yamlText(withoutManagedFields(object));
-      return { kind: "object", yaml, place: placeOf(object, cluster) };
+      const yaml = yamlText(withoutManagedFields(reveals ? object : hideSecretValues(object)));
+      return { kind: "object", yaml, place: placeOf(object, cluster), isSecret: isSecret(object) };
     }
   } catch (error) {
     if (!isApiError(error)) throw error;
@@ -108,17 +120,18 @@ function isJson(text: string): boolean {
  * because it is encrypted.
  */
 function decodeObject(key: string, value: Uint8Array): KubeObject | undefined {
-  if (!OBJECT_MARKS.some((mark) => startsWithBytes(value, mark)) && !isObjectJson(value))
+  if (!OBJECT_MARKS.some((mark) => startsWithBytes(value, mark)) && !isObjectJson(key, value))
     return undefined;
   const path = key.startsWith(`${STORE_ROOT}/`) ? key.slice(STORE_ROOT.length) : key;
   const object = new ObjectCodec({ schema: loadSchema() }).decode(path, value);
   return { ...storedKindOf(path)?.type, ...object };
 }
 
-function isObjectJson(value: Uint8Array): boolean {
+/** Other JSON stays text, so that its numbers keep their digits and users can edit it. */
+function isObjectJson(key: string, value: Uint8Array): boolean {
   if (value[0] !== "{".charCodeAt(0)) return false;
   const parsed = tryParseJson(decodeUtf8(value));
-  return (
-    isRecord(parsed) && typeof parsed["apiVersion"] === "string" && isRecord(parsed["metadata"])
-  );
+  const isObject =
+    isRecord(parsed) && typeof parsed["apiVersion"] === "string" && isRecord(parsed["metadata"]);
+  return isObject && (isApiServerKey(key) || isSecret(parsed));
 }

@@ -19,8 +19,8 @@ const AGE_WIDTH = 6;
 const EMPTY_CELLS: readonly Cell[] = ["", "<none>"];
 
 const PAUSE_MS = 100;
-/** Maximum number of rows in a window. A screen shows about 60. */
-const MAX_ROWS = 500;
+/** Maximum number of rows in a window. A screen shows about 60, and a selection adds 1,000. */
+const MAX_ROWS = 1_500;
 
 export class TableSubscription {
   readonly #options: TableSubscriptionOptions;

@@ -1,0 +1,168 @@
+/**
+ * For every action of the console, a colleague changes something between the preview and the
+ * confirmation. The colleague's change must stand, and no field may change that was not shown.
+ */
+import { readFileSync } from "node:fs";
+import type { KubeObject } from "@sagong/api";
+import { ApiCalls, discover, type ResourceMap } from "@sagong/client/objects";
+import { loadKubeconfig, RestConnection } from "@sagong/client/rest";
+import { INTENT_KINDS } from "@sagong/console";
+import type { Browser, Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { LocalCluster } from "../support/local-cluster.ts";
+import { findTool } from "../support/tools.ts";
+import { type Case, CASES, type Scene } from "./support/colleague-cases.ts";
+import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.ts";
+
+/** Each value by the name of its object and its path. */
+type Fields = ReadonlyMap<string, string>;
+
+const TYPES = "configmaps secrets deployments cronjobs jobs rolebindings pods nodes".split(" ");
+/** The server and its controllers write these fields. */
+const NOT_OF_USERS =
+  /^(?:status|managedFields|resourceVersion|generation|taints|.*\/revision|.*last-applied.*)$/;
+
+it("has a case for every action", () => {
+  expect(new Set(CASES.map(({ kind }) => kind))).toEqual(new Set(INTENT_KINDS));
+});
+
+describe.skipIf(!findTool("chromium"))("a colleague between preview and confirmation", () => {
+  const cluster = new LocalCluster(7_000, ["--single", "--members=1"]);
+  let console: OpenConsole;
+  let browser: Browser;
+  let page: Page;
+  let connection: RestConnection;
+  let calls: ApiCalls;
+  let resources: ResourceMap;
+
+  beforeAll(async () => {
+    [browser] = await Promise.all([openBrowser(), cluster.start()]);
+    const readFile = (file: string): string => readFileSync(file, "utf8");
+    connection = new RestConnection(loadKubeconfig({ path: cluster.kubeconfig, readFile }));
+    calls = new ApiCalls(connection, { onWarning: () => {}, signal: new AbortController().signal });
+    resources = await discover(calls);
+    console = await openConsole(cluster.kubeconfig);
+    page = await (await browser.newContext()).newPage();
+    page.on("dialog", (question) => void question.accept()); // A refused case leaves typed text.
+    await page.goto(console.address);
+    await page.getByText(/^kubernetes-admin at/).waitFor();
+  });
+  afterAll(async () => {
+    connection?.close();
+    await browser?.close();
+    await console?.close();
+    await cluster.stop();
+  });
+
+  /** Each case has a name of its own, which its namespace, its node and its key share. */
+  function sceneOf(name: string): Omit<Scene, "early"> {
+    const as = (user: string) => (words: string, input?: object) =>
+      cluster.mustKubectl(
+        [`--as=${user}`, "--as-group=system:masters", `--namespace=${name}`, ...words.split(" ")],
+        JSON.stringify(input),
+      );
+    return {
+      name,
+      page,
+      ann: as("ann"),
+      bob: as("bob"),
+      put: async (value) => expect((await cluster.etcdctl(["put", name, value])).code).toBe(0),
+      visit: (path) => page.goto(new URL(`/#/${path}`, console.address).href),
+    };
+  }
+
+  async function readFields(name: string, { kind }: Case): Promise<Fields> {
+    if (kind.endsWith("Key")) {
+      const { stdout } = await cluster.etcdctl(["get", name, "--print-value-only"]);
+      return new Map(stdout ? [[`${name} value`, stdout.trim()]] : []);
+    }
+    const lists = await Promise.all(
+      TYPES.map((type) =>
+        type === "nodes"
+          ? calls.list(resources.find(type), { fieldSelector: `metadata.name=${name}` })
+          : calls.list(resources.find(type), { namespace: name }),
+      ),
+    );
+    const own = lists
+      .flatMap(({ items }) => items)
+      .filter(({ metadata }) => metadata.name !== "kube-root-ca.crt");
+    return new Map(own.flatMap((one) => flatten(`${one.metadata.name} `, one)));
+  }
+
+  it.each(CASES.map((one, index) => ({ ...one, name: `case-${index}` })))(
+    "$kind: $title",
+    async ({ name, ...one }) => {
+      const theirs: string[] = [];
+      /** Records the fields that the colleague changes. Returns all fields afterwards. */
+      const asColleague = async (change: () => Promise<unknown>): Promise<Fields> => {
+        const first = await readFields(name, one);
+        await change();
+        const then = await readFields(name, one);
+        expect(then).not.toEqual(first);
+        theirs.push(...differences(first, then));
+        return then;
+      };
+      const scene: Scene = {
+        ...sceneOf(name),
+        early: async (words) => void (await asColleague(() => scene.bob(words))),
+      };
+      const dialog = page.getByRole("dialog");
+      const button = dialog.locator(".dialog-foot button").last();
+      if (await dialog.isVisible()) await page.keyboard.press("Escape");
+      const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name } };
+      for (const object of [namespace, ...(one.objects?.(name) ?? [])] as readonly KubeObject[]) {
+        const resource = resources.find(object.kind ?? "");
+        const metadata = { ...object.metadata, ...(resource.namespaced && { namespace: name }) };
+        await calls.create(resource, { ...object, metadata });
+      }
+      const [previewed] = await Promise.all([
+        page.waitForRequest("**/call/preview"),
+        one.open(scene),
+      ]);
+      expect(previewed.postDataJSON().kind).toBe(one.kind);
+      await button.click({ trial: true });
+      const shown = await dialog.getByRole("list", { name: "Steps" }).innerText();
+
+      const before = await asColleague(() => one.meddle(scene));
+      await Promise.all([page.waitForResponse("**/call/confirm"), button.click()]);
+      const after = await readFields(name, one);
+
+      const ours = differences(before, after);
+      expect(ours.filter((field) => theirs.includes(field))).toEqual([]);
+      expect(ours.filter((field) => !isShown(field, shown, { before, after }))).toEqual([]);
+      const isRefused = one.result === "refused";
+      const lines = [...after].map(([field, value]) => `${field}=${value}`).join("\n");
+      for (const line of isRefused ? [] : one.result) expect(lines).toMatch(line);
+      expect(ours.length === 0).toBe(isRefused);
+      if (isRefused) await dialog.getByRole("alert").first().waitFor();
+    },
+  );
+});
+
+/** Items with a name are known by it, and other items by their position. */
+function flatten(path: string, value: unknown): readonly (readonly [string, string])[] {
+  if (typeof value !== "object" || value === null) return [[path, String(value)]];
+  return Object.entries(value)
+    .filter(([key]) => !NOT_OF_USERS.test(key))
+    .flatMap(([key, inner]) =>
+      flatten(`${path}.${(Array.isArray(value) && inner.name) || key}`, inner),
+    );
+}
+
+function differences(a: Fields, b: Fields): readonly string[] {
+  return [...new Set([...a.keys(), ...b.keys()])].filter((key) => a.get(key) !== b.get(key));
+}
+
+/** Whether the preview names the object's creation or deletion, or the field with both values. */
+function isShown(
+  field: string,
+  shown: string,
+  { before, after }: Record<"before" | "after", Fields>,
+): boolean {
+  const [name = "", path = ""] = field.split(" ");
+  const uid = `${name} .metadata.uid`;
+  if (before.has(uid) !== after.has(uid))
+    return new RegExp(`${after.has(uid) ? "Create" : "Delete"}\\s+\\S+/${name}\\b`).test(shown);
+  const parts = [name, path.split(".").at(-1), before.get(field), after.get(field)];
+  return parts.every((part = "") => shown.includes(part));
+}
