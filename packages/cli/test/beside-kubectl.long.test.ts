@@ -146,6 +146,17 @@ const DIFFERENCES = [
     results: ["", "ConfigMap"],
   },
   {
+    name: "last-finalizer",
+    steps: [
+      ["apply --server-side", manifest("NAME", "  finalizers: [a.b/a]")],
+      ["apply", manifest("NAME", "")],
+      ["delete --wait=false", manifest("NAME", "")],
+      ["apply --server-side", manifest("NAME", "data: {a: a}")],
+    ],
+    shown: "configmap -o=jsonpath={.kind}{.data}",
+    results: ["ConfigMap", ""],
+  },
+  {
     name: "broken-apply",
     steps: [["apply", BROKEN]],
     shown: "configmap -o=jsonpath={.kind}",

@@ -178,16 +178,25 @@ class HistoryRunner implements HistoriesResult {
     words: string,
     results: readonly CommandResult[],
   ): Promise<boolean> {
-    const step = `${words}: exit code ${results[0]?.code}`;
-    this.steps.set(step, (this.steps.get(step) ?? 0) + 1);
+    this.#count(`${words}: exit code ${results[0]?.code}`);
     const isSaved = words.startsWith("get") && results.every(({ code }) => code === 0);
     if (isSaved) Object.assign(history, { files: results.map(({ out }) => out), savedAge: 0 });
     const objects = await Promise.all(namesOf(history).map((name) => this.#read(history, name)));
     const states = results.map(({ code }, lane) => `${code} ${comparableText(objects[lane])}`);
     if (new Set(states).size === 1) return true;
+    // A bug of kubectl, which docs/reference/kubectl-differences.md lists, ends the history.
+    const managers = objects[0]?.metadata.managedFields?.map(({ manager }) => manager);
+    if (!objects[1] && managers?.join() === "kubectl-last-applied") {
+      this.#count("kubectl has created a deleted object again");
+      return false;
+    }
     const lanes = results.map(({ err }, lane) => `${LANES[lane]}: ${states[lane]}\n    ${err}`);
     this.differences.push([`seed ${history.seed}`, ...history.log, ...lanes].join("\n  "));
     return false;
+  }
+
+  #count(step: string): void {
+    this.steps.set(step, (this.steps.get(step) ?? 0) + 1);
   }
 
   #read({ type }: History, name: string): Promise<KubeObject | undefined> {

@@ -49,7 +49,9 @@ export async function applyOnServer(
     calls.warn(
       `${target.resource.resource}/${target.name} still has the fields that its manifest has dropped since the last client-side apply: ${why}`,
     );
-  if (adoptClientSideFields(object, options.fieldManager)) {
+  // The manifest may have dropped the last finalizer. Another apply would create the object again.
+  const isGone = object.metadata.deletionTimestamp && !object.metadata.finalizers?.length;
+  if (!isGone && adoptClientSideFields(object, options.fieldManager)) {
     try {
       if (options.dryRun !== "none") warn("only a real apply removes them");
       else {
@@ -82,7 +84,8 @@ export async function adoptFields(
   // The annotation gets a manager of its own, so that a later client-side apply still finds it.
   if (fieldManager === defaultFieldManager(true) && lastAppliedOwners(live, "Apply").length === 0) {
     const { apiVersion, kind } = target.object;
-    const metadata = { name, namespace, annotations: { [LAST_APPLIED]: record } };
+    const { uid } = live.metadata; // The request must not create an object that was deleted since.
+    const metadata = { name, namespace, uid, annotations: { [LAST_APPLIED]: record } };
     const patch = { apiVersion, kind, metadata };
     const call = { type: "apply", fieldManager: "kubectl-last-applied", patch } as const;
     current = await calls.patch(resource, key, call);
