@@ -59,6 +59,21 @@ describe("containerEnvironment()", () => {
     );
   });
 
+  it("rejects a secret's value that is not UTF-8, but only if a variable gets it", () => {
+    const data = {
+      KEY: Buffer.from([0x61, 0xff]).toString("base64"),
+      TEXT: base64("\uFEFFé\uFFFD"),
+    };
+    const more = { secrets: new Map([["s", { metadata: {}, data }]]) };
+    const envFrom = [{ secretRef: { name: "s" } }];
+    const env = (key: string) => [{ name: "KEY", valueFrom: { secretKeyRef: { name: "s", key } } }];
+    const refusal =
+      /^environment variable KEY is not valid UTF-8, expected text; mount binary data as a volume$/;
+    expect(() => environment({ envFrom }, more)).toThrow(refusal);
+    expect(() => environment({ env: env("KEY") }, more)).toThrow(refusal);
+    expect(environment({ envFrom, env: env("TEXT") }, more)["KEY"]).toBe("\uFEFFé\uFFFD");
+  });
+
   it("expands references only to earlier variables", () => {
     const env = [
       { name: "A", value: "$(PATH)/$(B)" },

@@ -2,6 +2,7 @@
  * Computes a container's environment from its spec: first envFrom, then env in order. `$(NAME)` is
  * replaced by the value of an earlier variable. Config maps and secrets are passed as data. Pure.
  */
+import { isUtf8 } from "node:buffer";
 import { allContainers, type Stored } from "@sagong/api";
 import type {
   ConfigMap,
@@ -56,11 +57,24 @@ export function containerEnvironment(input: EnvironmentInput): EnvironmentVariab
     if (text !== undefined) variables.set(name, text);
   }
   return [...variables].map(([name, value]) => {
+    if (!value.isWellFormed())
+      throw configError(
+        `environment variable ${name} is not valid UTF-8, expected text; mount binary data as a volume`,
+      );
     if (!value.includes("\0")) return { name, value };
     // Errors from Node.js and from runtimes would quote the value in the pod's status. The value
     // may be a secret.
     throw configError(`environment variable ${name} contains a NUL byte, expected text`);
   });
+}
+
+/**
+ * Decodes the source of variables. Bytes that are not UTF-8 become lone surrogates, so that only a
+ * variable that contains them is refused. Neither Node's `spawn` nor runc's JSON can pass them on.
+ */
+export function decodeVariables(bytes: Buffer): string {
+  const text = bytes.toString("utf8");
+  return isUtf8(bytes) ? text : text.replaceAll("\uFFFD", "\uDFFF");
 }
 
 /** Names of the config maps and secrets that a pod's environment refers to. */
@@ -170,7 +184,7 @@ function decodeSecretData(secret: Secret): Record<string, string> {
   return Object.fromEntries(
     Object.entries(secret.data ?? {}).map(([key, base64]) => [
       key,
-      Buffer.from(base64, "base64").toString("utf8"),
+      decodeVariables(Buffer.from(base64, "base64")),
     ]),
   );
 }

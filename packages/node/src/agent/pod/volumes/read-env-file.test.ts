@@ -50,6 +50,11 @@ describe("readEnvFileValue()", () => {
     );
   });
 
+  it("marks a value that is not UTF-8, so that its variable is refused", () => {
+    writeFileSync(join(root, "env"), "A='é'", "latin1");
+    expect(read("env")?.isWellFormed()).toBe(false);
+  });
+
   it("refuses a missing file, a pipe, a large file, and other types of volumes", () => {
     expect(() => read("missing")).toThrow("no such file");
     execFileSync("mkfifo", [join(root, "pipe")]);

@@ -8,6 +8,7 @@ import type { FileKeySelector } from "@sagong/api/gen/core-v1";
 import { errorText, hasCode } from "@sagong/base";
 import { IS_LINUX } from "@sagong/base/real";
 import { configError } from "../../runtime/runtime.ts";
+import { decodeVariables } from "../container-environment.ts";
 import { findEnvFileValue } from "../parse-env-file.ts";
 import { volumeDir } from "./prepare-volumes.ts";
 import { openInsideVolume } from "./sub-path.ts";
@@ -52,7 +53,7 @@ function readSmallFile(path: string): string {
   const file = openSync(path, "r");
   try {
     const bytes = Buffer.alloc(stats.size); // The file may grow meanwhile.
-    return bytes.toString("utf8", 0, readSync(file, bytes));
+    return decodeVariables(bytes.subarray(0, readSync(file, bytes)));
   } finally {
     closeSync(file);
   }
