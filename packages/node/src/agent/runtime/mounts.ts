@@ -36,10 +36,15 @@ export function isMounted(path: string): boolean {
 }
 
 /** Unmounts everything at the folder and below it. Rejects if a mount is in use. */
-export async function unmountBelow(folder: string): Promise<void> {
+export async function unmountBelow(folder: string, flags: readonly string[] = []): Promise<void> {
   const below = mountsBelow(placeOf(folder));
   // Later mounts cover earlier ones, so unmount in reverse order.
-  for (const path of below.toReversed()) await runTool("umount", [path]);
+  for (const path of below.toReversed()) await runTool("umount", [...flags, path]);
+}
+
+/** Like `unmountBelow`, but also for a mount that is in use, or whose server does not answer. */
+export function detachBelow(folder: string): Promise<void> {
+  return unmountBelow(folder, ["--lazy", "--no-canonicalize"]);
 }
 
 /** Removes one of the agent's folders, but never the content of mounts. */

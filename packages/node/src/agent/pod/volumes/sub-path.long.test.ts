@@ -7,6 +7,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
+import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -38,6 +39,13 @@ describe.skipIf(!mayMount())("bindSubPath()", () => {
       expect(readFileSync(join(place, "file"), "utf8")).toBe("inside");
     },
   );
+
+  it("replaces the mount of the previous container while it is still in use", async () => {
+    const place = await bindSubPath({ root, path: join(root, "deep") }, join(dir, "place/busy"));
+    await using _held = await open(join(place, "er/file"));
+    await bindSubPath({ root, path: join(root, "deep/er") }, place);
+    expect(readFileSync(join(place, "file"), "utf8")).toBe("inside");
+  });
 
   it("mounts a single file", async () => {
     const place = join(dir, "place/file");

@@ -15,7 +15,7 @@ import {
 import { dirname, relative } from "node:path";
 import { removeTreeSync } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
-import { unmountBelow } from "../../runtime/mounts.ts";
+import { detachBelow } from "../../runtime/mounts.ts";
 import type { MountSource } from "./prepare-volumes.ts";
 import { VolumeError } from "./volume-context.ts";
 
@@ -31,7 +31,7 @@ export async function bindSubPath(inVolume: MountSource, place: string): Promise
   const opened = openInsideVolume(inVolume);
   try {
     // Removes the mount of the container's previous attempt.
-    await unmountBelow(place);
+    await detachBelow(place);
     removeTreeSync(place);
     mkdirSync(dirname(place), { recursive: true });
     if (fstatSync(opened).isDirectory()) mkdirSync(place);
