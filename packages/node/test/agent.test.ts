@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { CONFIG_MAPS, NODES, PODS, SECRETS } from "@sagong/api";
+import { CONFIG_MAPS, EVENTS, NODES, PODS, SECRETS } from "@sagong/api";
 import type { Container } from "@sagong/api/gen/core-v1";
 import type { Clock } from "@sagong/base";
 import { IS_LINUX, realClock } from "@sagong/base/real";
@@ -33,6 +33,15 @@ describe("the node agent", () => {
       const node = await cluster.client.get(NODES, { name: "node-1" });
       expect(node.status?.conditions?.find(({ type }) => type === "Ready")?.status).toBe("True");
       expect(node.status?.nodeInfo?.containerRuntimeVersion).toMatch(/^process:\/\//);
+    });
+  });
+
+  it("names its node's UID in the events about it", async () => {
+    await cluster.restart();
+    await eventually(async () => {
+      const { uid } = (await cluster.client.get(NODES, { name: "node-1" })).metadata;
+      const fieldSelector = `involvedObject.uid=${uid},reason=Starting`;
+      expect((await cluster.client.list(EVENTS, { fieldSelector })).items).not.toEqual([]);
     });
   });
 

@@ -61,7 +61,7 @@ export function nodeObject(facts: NodeFacts): Node {
 export function nodeResources(facts: NodeFacts): Readonly<Record<string, string>> {
   return {
     cpu: Number.isInteger(facts.cpus) ? String(facts.cpus) : `${Math.round(facts.cpus * 1_000)}m`,
-    "ephemeral-storage": `${Math.floor(facts.ephemeralStorageBytes / 1024)}Ki`,
+    "ephemeral-storage": String(facts.ephemeralStorageBytes),
     memory: `${Math.floor(facts.memoryBytes / 1024)}Ki`,
     pods: String(facts.maxPods),
   };

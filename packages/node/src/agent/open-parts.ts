@@ -68,7 +68,6 @@ export function openParts(options: NodeAgentOptions, dependencies: PartsDependen
   const { clock, pods, onNodeChange } = dependencies;
   const look = dependencies.readSignals ?? (() => readSignals(options.dataDir));
   const events = new EventRecorder({ component: "kubelet", host: nodeName }, dependencies);
-  const nodeEvents = new NodeEvents(nodeName, { ...dependencies, events });
   const metrics = new AgentMetrics(nodeName, dependencies);
   const imageAccess = new ImageAccess(clock, options.imageVerification);
   const storage = new NodeStorage(options, { ...dependencies, events, imageAccess });
@@ -76,6 +75,8 @@ export function openParts(options: NodeAgentOptions, dependencies: PartsDependen
   const self = { resource: NODES, fieldSelector: `metadata.name=${nodeName}` };
   const assignedPods = new Informer(ofNode, dependencies);
   const nodes = new Informer(self, dependencies);
+  const readUid = (): string | undefined => nodes.get(nodeName)?.metadata.uid;
+  const nodeEvents = new NodeEvents(nodeName, { ...dependencies, events, readUid });
   const images: NodeImages = new NodeImages({
     ...dependencies,
     imageAccess,

@@ -228,7 +228,7 @@ export function hasNodeJustStarted(facts: Facts, pod: Pod): boolean {
 
 function nodeStartTimes(facts: Facts, { spec }: Pod): readonly number[] {
   const name = spec?.nodeName ?? "";
-  // Node agents record events about themselves with the node's name as the UID.
+  // The events of a node are found by its name, whatever their UID is.
   const told = facts.events({ kind: "Node", metadata: { name, uid: name } });
   return told.filter(({ reason }) => reason === "Starting").map(timeOf);
 }

@@ -90,7 +90,7 @@ describe("Heartbeat", () => {
         capacity: {
           cpu: "2",
           memory: "1Gi",
-          "ephemeral-storage": "16Gi",
+          "ephemeral-storage": "17179869184",
           pods: "110",
         },
         addresses: [

@@ -6,6 +6,8 @@ import type { ContainerRuntime } from "../runtime/runtime.ts";
 export interface NodeEventsDependencies {
   readonly events: EventRecorder;
   readonly logger: Logger;
+  /** Returns undefined until the agent has seen its Node. */
+  readonly readUid: () => string | undefined;
 }
 
 export class NodeEvents {
@@ -19,8 +21,8 @@ export class NodeEvents {
 
   record(reason: string, message: string, type: "Normal" | "Warning" = "Normal"): void {
     const name = this.#nodeName;
-    // The uid is the node's name, as in the kubelet, because kubectl describe searches for it.
-    const about = { kind: "Node", name, uid: name };
+    // kubectl describe also finds the events that have the node's name as their UID.
+    const about = { kind: "Node", name, uid: this.#dependencies.readUid() ?? name };
     this.#dependencies.events.record({ about, type, reason, message });
   }
 
