@@ -52,6 +52,14 @@ describe("ValidationRules", () => {
       "(self.ports + dyn(self.others)).map(one, one.to) == [3]",
       { ports: [{ to: 1 }], others: [{ to: 2 }, { to: 3 }] },
     ],
+    [
+      "(self.ports + dyn(self.others)).map(one, one.to) == [1, 2, 3]",
+      { ports: [{ name: "a", to: 1 }], others: [{ to: 2 }, { to: 3 }] },
+    ],
+    [
+      "(self.ports + dyn(self.others) + dyn(self.others)).map(one, one.to) == [2, 3]",
+      { ports: [], others: [{ to: 2 }, { to: 3 }] },
+    ],
     ["self.labels.all(key, self.labels[key] != '')", { labels: { a: "b" } }],
     ["self.?name.orValue('none') == 'none'", {}],
   ])("%s is true for %j", (rule, spec) => {

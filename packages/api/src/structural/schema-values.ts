@@ -41,7 +41,7 @@ function listValue(
 ): Value {
   const values = json.map((item) => schemaValue(item, items));
   const { "x-kubernetes-list-type": type, "x-kubernetes-list-map-keys": keys = [] } = node.props;
-  if (type === "set") return UnorderedList.with(values, (item) => item);
+  if (type === "set") return UnorderedList.with(values);
   if (type !== "map") return values;
   return UnorderedList.with(values, (item) =>
     keys.map((key) =>

@@ -4,7 +4,7 @@ import { type CelType, structType } from "./types.ts";
 import { ObjectValue, UnorderedList, type Value } from "./values.ts";
 
 const COUNT = 1_000;
-const setOf = (items: readonly Value[]): UnorderedList => UnorderedList.with(items, (item) => item);
+const setOf = (items: readonly Value[]): UnorderedList => UnorderedList.with(items);
 
 class ComparisonCountingValue extends ObjectValue {
   static comparisons = 0;

@@ -58,15 +58,24 @@ export function indexesOf(
   );
 }
 
-/** Concatenates two lists. In a set or a list with keys, an item of `b` replaces an earlier one with its key. */
+/**
+ * Concatenates two lists. A set gets each new item once. In a list with keys, an item of `b`
+ * replaces the last item of `a` with its key. All others are appended, even if their keys repeat.
+ */
 export function union(a: readonly Value[], b: readonly Value[]): readonly Value[] {
   if (!(a instanceof UnorderedList)) return [...a, ...b];
   const { keyOf } = a;
-  const keys = [...a, ...b].map((item) => keyOf(item));
-  const items = new Map(a.entries());
-  for (const [i, first] of indexesOf(keys.slice(a.length), keys).entries())
-    items.set(first === -1 ? a.length + i : first, b[i] ?? null); // NaN does not find itself.
-  return UnorderedList.with([...items.values()], keyOf);
+  if (!keyOf) {
+    const firsts = indexesOf(b, [...a, ...b]);
+    // NaN does not find itself.
+    const added = b.filter((_, i) => firsts[i] === a.length + i || firsts[i] === -1);
+    return UnorderedList.with([...a, ...added]);
+  }
+  const items = UnorderedList.with(a, keyOf);
+  const [keysA, keysB] = [a.map((item) => keyOf(item)), b.map((item) => keyOf(item))];
+  for (const [i, fromEnd] of indexesOf(keysB, keysA.toReversed()).entries())
+    items[fromEnd === -1 ? items.length : a.length - 1 - fromEnd] = b[i] ?? null;
+  return items;
 }
 
 function isEqualMap(a: MapValue, b: MapValue): boolean {

@@ -203,10 +203,10 @@ export class UnorderedList extends Array<Value> {
     return Array;
   }
 
-  /** Returns the key that identifies an item. */
-  keyOf: (item: Value) => Value = (item) => item;
+  /** Returns the key that identifies an item. A set has none. */
+  keyOf: ((item: Value) => Value) | undefined;
 
-  static with(items: readonly Value[], keyOf: (item: Value) => Value): UnorderedList {
+  static with(items: readonly Value[], keyOf?: (item: Value) => Value): UnorderedList {
     const list = new UnorderedList();
     for (const item of items) list.push(item);
     list.keyOf = keyOf;
