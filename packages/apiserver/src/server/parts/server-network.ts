@@ -1,5 +1,6 @@
 import { networkInterfaces } from "node:os";
 import { kubernetesServiceIp, parseServiceRanges, type ServiceRanges } from "@sagong/api";
+import { isLoopback, specialIpError } from "@sagong/api/meta";
 import type { StartApiServerOptions } from "../api-server-options.ts";
 
 export interface ServerNetwork {
@@ -15,13 +16,23 @@ export interface ServerNetwork {
 
 const EVERYWHERE: readonly string[] = ["0.0.0.0", "::"];
 
-/** Throws if the service ranges are invalid. */
+/** Throws if the service ranges are invalid, or if endpoints cannot have the advertised address. */
 export function serverNetwork({
   bindAddress,
-  advertiseAddress: advertised = defaultAddress(bindAddress),
+  advertiseAddress = bindAddress,
   serviceRanges = {},
-}: StartApiServerOptions): ServerNetwork {
+}: Pick<
+  StartApiServerOptions,
+  "bindAddress" | "advertiseAddress" | "serviceRanges"
+>): ServerNetwork {
   const ranges = parseServiceRanges(serviceRanges);
+  const given = EVERYWHERE.includes(advertiseAddress) ? bindAddress : advertiseAddress;
+  const advertised = EVERYWHERE.includes(given) ? machineAddress() : given;
+  const why = isLoopback(advertised) ? undefined : specialIpError(advertised);
+  if (why !== undefined)
+    throw new Error(
+      `--advertise-address ${advertised} ${why}, because it is the endpoint of the service kubernetes`,
+    );
   const isIncluded = bindAddress === advertised || EVERYWHERE.includes(bindAddress);
   return {
     ranges,
@@ -31,12 +42,11 @@ export function serverNetwork({
   };
 }
 
-/**
- * The default address to advertise. If the server listens on all addresses, the default is the
- * first non-loopback address.
- */
-function defaultAddress(bindAddress: string): string {
-  if (!EVERYWHERE.includes(bindAddress)) return bindAddress;
+/** The first IPv4 address that is neither loopback nor link-local. */
+function machineAddress(): string {
   const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
-  return all.find(({ internal, family }) => !internal && family === "IPv4")?.address ?? "127.0.0.1";
+  const found = all.find(
+    ({ internal, family, address }) => !internal && family === "IPv4" && !specialIpError(address),
+  );
+  return found?.address ?? "127.0.0.1";
 }
