@@ -47,6 +47,18 @@ const SCHEMA = {
             properties: { name: { type: "string" }, path: { type: "string" } },
           },
         },
+        limits: {
+          type: "object",
+          nullable: true,
+          required: ["a", "b"],
+          properties: { a: { type: "string" }, b: { type: "string" } },
+        },
+        zones: {
+          type: "array",
+          nullable: true,
+          items: { type: "string" },
+          "x-kubernetes-list-type": "set",
+        },
         free: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
       },
     },
@@ -288,6 +300,18 @@ describe("requests for a custom resource", () => {
     expect(textAt(conflict.json(), "message")).toContain('.spec.hosts[name="a"].path');
     const dropped = await apply("a", {});
     expect(dropped.json()).toMatchObject({ spec: { tags: ["b"], hosts: [{ name: "b" }] } });
+  });
+
+  it("get null in a nullable object or list from a server-side apply", async () => {
+    const apply = async (spec: Tree): Promise<Tree> => {
+      const body = object("Gadget", "cleared", { image: "x", ...spec });
+      const place = `${path("gadgets", "cleared")}?fieldManager=a`;
+      return (await patch(place, body, "apply-patch+yaml")).json();
+    };
+    const spec = { limits: { a: "1", b: "2" }, zones: ["a"] };
+    expect(await apply(spec)).toMatchObject({ spec });
+    const nulls = { limits: null, zones: null };
+    expect(await apply(nulls)).toMatchObject({ spec: nulls });
   });
 });
 
