@@ -183,6 +183,12 @@ describe("sagong get", () => {
     );
   });
 
+  it("refuses label columns beside custom columns", async () => {
+    expect((await cluster.run(getCommand, "pods -L app -o custom-columns=A:.a")).err).toContain(
+      "--label-columns option cannot be used with custom-columns=A:.a printer",
+    );
+  });
+
   it("impersonates another user, with that user's permissions", async () => {
     const { run, namespace } = await inNamespace();
     const ask = (flags: string): Promise<CommandResult> => run(getCommand, `configmaps ${flags}`);

@@ -106,7 +106,9 @@ function checkArguments(words: readonly string[], flags: GetFlags): void {
   if (flags.at !== undefined && (flags.watch || flags.watchOnly)) {
     throw new CommandError("--at and --watch cannot be combined: the past does not change");
   }
-  parseOutputFormat(flags.output);
+  if (parseOutputFormat(flags.output).kind === "columns" && flags.labelColumns?.length) {
+    throw new CommandError(`--label-columns option cannot be used with ${flags.output} printer`);
+  }
   if (flags.sortBy !== undefined) parseRelaxedPath(flags.sortBy);
 }
 

@@ -55,8 +55,12 @@ describe("ResourceMap.find()", () => {
     expect(targets(word)).toEqual([expected]);
   });
 
-  it.each(["foo", "pods.apps", "deployments.v2.apps"])("refuses %s", (word) => {
-    expect(() => targets(word)).toThrow(`the server doesn't have a resource type "${word}"`);
+  it.each([
+    ["foo", '"foo"'],
+    ["pods.apps", '"pods" in group "apps"'],
+    ["deployments.v2.apps", '"deployments" in group "v2.apps"'],
+  ])("refuses %s", (word, named) => {
+    expect(() => targets(word)).toThrow(`the server doesn't have a resource type ${named}`);
   });
 });
 

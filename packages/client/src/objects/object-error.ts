@@ -13,7 +13,8 @@ export class UnknownTypeError extends ObjectError {
   readonly known: readonly string[];
 
   constructor(word: string, known: readonly string[]) {
-    super(`the server doesn't have a resource type "${word}"`);
+    const named = word.replace(/\.(?=.)/, '" in group "');
+    super(`the server doesn't have a resource type "${named}"`);
     this.word = word;
     this.known = known;
   }
