@@ -106,9 +106,10 @@ describe.skipIf(missing !== undefined)(title, () => {
     await page.getByText("101 lines", { exact: true }).waitFor();
     const write = "seq 101 12000 >> /tmp/lines";
     await cluster.mustKubectl(["exec", "deployment/web", "-c", "side", "--", "sh", "-c", write]);
-    await page.getByText("101 lines, scroll to the end").waitFor();
+    const showNew = page.getByRole("button", { name: "Show new lines" });
+    await showNew.waitFor();
     await log.getByText(/side 1$/).waitFor();
-    await log.press("End");
+    await showNew.click();
     await log.getByText(/side 12000$/).waitFor();
   });
 });

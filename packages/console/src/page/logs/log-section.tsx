@@ -1,13 +1,14 @@
 /** The logs of an object's pods: live, of a past moment, or the kept lines of a deleted pod. */
 import { useSignal } from "@preact/signals";
 import { formatCount } from "@sagong/base";
-import { ScrollText, Search } from "lucide-preact";
+import { ArrowDown, ScrollText, Search } from "lucide-preact";
 import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
 import { addLines, positionsOf } from "../../logs/log-buffer.ts";
 import type { LogEnd, LogLine } from "../../protocol/logs.ts";
 import type { ObjectLocation } from "../../protocol/objects.ts";
 import { ErrorNote } from "../error-note.tsx";
+import { Button } from "../ui/button.tsx";
 import { EmptyState } from "../ui/empty-state.tsx";
 import { Icon } from "../ui/icon.tsx";
 import { pageAge, useData } from "../use-data.ts";
@@ -85,8 +86,12 @@ function Logs({ place }: { readonly place: ObjectLocation }): JSX.Element {
         <p role="status" class={isLive ? "live" : ""}>
           {formatCount(found.length, "line")}
           {state && `, ${state}`}
-          {output && lines !== output.lines && ", scroll to the end for new ones"}
         </p>
+        {output && lines !== output.lines && (
+          <Button isSmall variant="quiet" icon={ArrowDown} onClick={() => (isAtEnd.value = true)}>
+            Show new lines
+          </Button>
+        )}
       </div>
       <ErrorNote error={error} />
       {output?.missing.map((reason) => (
