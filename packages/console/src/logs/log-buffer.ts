@@ -1,5 +1,5 @@
 /** The latest lines of several logs, in the order of their times. Pure. */
-import type { LogLine, LogPositions } from "../protocol/logs.ts";
+import type { LogLine, LogsRequest } from "../protocol/logs.ts";
 
 export const MAX_LINES = 10_000;
 
@@ -14,7 +14,7 @@ export function addLines(lines: readonly LogLine[], added: readonly LogLine[]): 
   return sorted.slice(-MAX_LINES);
 }
 
-export function positionsOf(lines: readonly LogLine[]): LogPositions {
+export function positionsOf(lines: readonly LogLine[]): LogsRequest["after"] {
   return Object.fromEntries(lines.map(({ pod, container, time }) => [`${pod}/${container}`, time]));
 }
 

@@ -3,10 +3,12 @@
  * state of the API server and the store. Without pulses, the page connects again.
  */
 import { type ReadonlySignal, signal } from "@preact/signals";
+import type { Outages } from "../protocol/age.ts";
 import {
-  type Outages,
-  type PartRequest,
-  type Pulse,
+  type PartKind,
+  type PartMessage,
+  type Requests,
+  type Updates,
   STREAM_PROTOCOL,
   type StreamRequest,
   type StreamUpdate,
@@ -15,17 +17,19 @@ import {
 import { pageClock, tick } from "./clock.ts";
 import { call, CallFailure, currentToken } from "./session.ts";
 
-interface Subscription {
+interface Subscriber<K extends PartKind> {
+  /** Revision of an earlier state. Default: now. */
+  readonly at?: number | undefined;
   /** Called again after each interruption. */
-  readonly request: () => PartRequest;
-  readonly take: (update: StreamUpdate) => void;
+  request(): Requests[K];
+  take(update: Updates[K]): void;
+  /** The part has ended. */
+  fail(reason: string, isRefusal: boolean): void;
 }
 
-export interface SubscriptionHandle {
-  /** Sends the request again if it has changed. */
-  sendChange(): void;
-  /** Sends a request that is not repeated after an interruption. */
-  sendOnce(request: PartRequest): void;
+export interface Subscription<K extends PartKind> {
+  /** The message is lost during an interruption. */
+  send(message: PartMessage<K>): void;
   close(): void;
 }
 
@@ -40,33 +44,16 @@ const signedOut = signal(false);
 export const outages: ReadonlySignal<Outages> = down;
 export const isSignedOut: ReadonlySignal<boolean> = signedOut;
 
-const parts = new Map<number, Subscription>();
+const parts = new Map<number, Subscriber<PartKind> & { readonly kind: PartKind }>();
 let socket: WebSocket | undefined;
 let lastId = 0;
 
 /** Opens a part of the page. Pages use `useData()`, which adds the age and the retries. */
-export function openSubscription(
-  request: Subscription["request"],
-  take: Subscription["take"],
-): SubscriptionHandle {
+export function openSubscription<K extends PartKind>(kind: K, subscriber: Subscriber<K>): Subscription<K> {
   const id = ++lastId;
-  let sentText = "";
-  const remember = (): PartRequest => {
-    const next = request();
-    sentText = JSON.stringify(next);
-    return next;
-  };
-  parts.set(id, { request: remember, take });
-  send({ ...remember(), id });
-  return {
-    sendChange: () => {
-      if (parts.has(id) && JSON.stringify(request()) !== sentText) send({ ...remember(), id });
-    },
-    sendOnce: (message) => send({ ...message, id }),
-    close: () => {
-      if (parts.delete(id)) send({ kind: "close", id });
-    },
-  };
+  parts.set(id, { ...subscriber, kind });
+  open(id);
+  return { send: (message) => send({ kind: "message", id, message }), close: () => close(id) };
 }
 
 export function connect(): void {
@@ -87,15 +74,11 @@ export function connect(): void {
     if (silentTicks++ >= MAX_SILENT_TICKS) lose();
   });
   own.addEventListener("close", lose);
-  own.addEventListener("open", () => {
-    for (const [id, { request }] of parts) send({ ...request(), id });
-  });
+  own.addEventListener("open", () => parts.keys().forEach(open));
   own.addEventListener("message", ({ data }: MessageEvent<string>) => {
     heardMs = pageClock.wallMs();
     silentTicks = 0;
-    const update = JSON.parse(data) as StreamUpdate | Pulse; // The server's format.
-    if (update.kind !== "pulse") return parts.get(update.id)?.take(update);
-    if (JSON.stringify(update.outages) !== JSON.stringify(down.value)) down.value = update.outages;
+    take(JSON.parse(data) as StreamUpdate); // The server's format.
   });
 }
 
@@ -111,6 +94,26 @@ async function reconnect(): Promise<void> {
     if (error instanceof CallFailure && error.status === 401) signedOut.value = true;
     else pageClock.schedule(RETRY_MS, () => void reconnect());
   }
+}
+
+function take(message: StreamUpdate): void {
+  if (message.kind === "pulse") {
+    if (JSON.stringify(message.outages) !== JSON.stringify(down.value)) down.value = message.outages;
+    return;
+  }
+  const part = parts.get(message.id);
+  if (message.kind === "update") return part?.take(message.update);
+  close(message.id);
+  part?.fail(message.reason, message.kind === "refused");
+}
+
+function open(id: number): void {
+  const part = parts.get(id);
+  if (part) send({ kind: part.kind, id, at: part.at, request: part.request() });
+}
+
+function close(id: number): void {
+  if (parts.delete(id)) send({ kind: "close", id });
 }
 
 function send(request: StreamRequest): void {

@@ -1,7 +1,7 @@
 /** Answers of the server that are read again at intervals. */
-import type { ReadonlySignal } from "@preact/signals";
 import type { CallInput, CallName, CallOutput } from "../protocol/calls.ts";
 import { hasHistory } from "./frame-data.ts";
+import { past } from "./past.ts";
 import { type Data, useData } from "./use-data.ts";
 
 const REFRESH_MS = 5_000;
@@ -28,19 +28,16 @@ export function useCall<N extends CallName>(
   name: N,
   input: CallInput<N>,
   version?: unknown,
-): ReadonlySignal<Data<CallOutput<N>>> {
-  return useData<CallOutput<N>>({
+): Data<CallOutput<N>> {
+  return useData<"call", CallOutput<N>>({
+kind: "call",
     source: name.startsWith("store") ? "store" : "cluster",
     key: JSON.stringify(input),
     version,
-    request: () => ({ kind: "call", name, input }),
-    take: (update, known) => {
-      if (update.kind !== "answer") return undefined;
-      // An equal answer keeps its identity, so that nothing is drawn again.
-      const isSame = JSON.stringify(update.output) === JSON.stringify(known);
-      return isSame ? known : (update.output as CallOutput<N>); // The server's format.
-    },
-    refreshMs: OWN_REFRESH_MS[name] ?? (() => REFRESH_MS),
+    request: () => ({ name, input }),
+    // An equal answer keeps its identity, so that nothing is drawn again.
+    take: (output, known) => JSON.stringify(output) === JSON.stringify(known) ? known : (output as CallOutput<N>),
+    refreshMs: OWN_REFRESH_MS[name] ?? (() => (past.peek() ? Infinity : REFRESH_MS)),
     isOfFrame: name === "cluster" || name === "types",
   });
 }

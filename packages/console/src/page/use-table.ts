@@ -11,18 +11,17 @@ export interface TableContent extends Omit<TableUpdate, "rows"> {
 export function useTable(query: TableQuery): Data<TableContent> {
   const received = useRef<readonly TableRow[]>([]);
   const key = JSON.stringify([query.type, query.namespace]);
-  const { value } = useData<TableContent>({
-    source: "cluster",
+  const data = useData<"table", TableContent>({
+kind: "table",
     key,
-    request: () => ({ kind: "table", query }),
-    take: (message, known) => {
-      if (message.kind !== "table") return undefined;
-      const { update } = message;
+    request: () => query,
+message: query,
+    take: (update, known) => {
       received.current = applyRowChanges(received.current, update.rows);
       // After an interruption, the old rows stay until all new ones are there.
       const isEarly = update.isLoading && (known?.isLoading === false || update.total === 0);
       return isEarly ? undefined : { ...update, rows: received.current };
     },
   });
-  return value.key === key ? value : {};
+  return data.key === key ? data : {};
 }

@@ -1,5 +1,15 @@
 /** The age of the data on a page. Pure. */
-import type { Outage } from "./stream.ts";
+
+/** The API server or the store. */
+export type Source = "cluster" | "store";
+
+export interface Outage {
+  readonly reason: string;
+  /** The last time at which the data was known to be current. */
+  readonly sinceMs: number;
+}
+
+export type Outages = { readonly [S in Source]?: Outage | undefined };
 
 export type Age =
   /** `past`: the data of a chosen moment, which offers no actions. */

@@ -17,6 +17,11 @@ export interface ShellPosition {
   readonly received: number;
 }
 
+/** Typed text, or the terminal's size. `index` counts a shell's inputs from 0. */
+export type ShellMessage =
+  | { readonly text: string; readonly index: number }
+  | { readonly columns: number; readonly rows: number };
+
 export type ShellUpdate =
   /** Also sent after each interruption. `inputs` is the number of inputs that have arrived. */
   | {

@@ -18,13 +18,11 @@ import { type PageFile, pageFile } from "./page-files.ts";
 import { refusalOf } from "./refuse-request.ts";
 import { SECURITY_HEADERS } from "./security-headers.ts";
 import type { SignIn } from "./sign-in.ts";
-import type { SourceMonitor } from "./source-monitor.ts";
 import { serveStream } from "./stream/serve-stream.ts";
 
 export interface RequestContext {
   readonly signIn: SignIn;
   readonly cluster: ClusterAccess;
-  readonly monitor: SourceMonitor;
 }
 
 interface JsonResponse {
@@ -87,7 +85,7 @@ async function answerStream(
     return sendJson(response, errorResponse(400, "expected a WebSocket"));
   const options = { protocol: STREAM_PROTOCOL, maxMessageBytes: MAX_BODY_BYTES };
   const socket = await acceptWebsocket(request, options);
-  if (socket) await serveStream(socket, context.cluster, context.monitor);
+  if (socket) await serveStream(socket, context.cluster);
 }
 
 async function answerCall(

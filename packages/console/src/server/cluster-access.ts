@@ -21,6 +21,7 @@ import { AnswerCache } from "./lasting-answers.ts";
 import { TypeDocuments } from "./schema/type-documents.ts";
 import { NameIndex } from "./search/name-index.ts";
 import { SharedStatuses } from "./shared-statuses.ts";
+import { SourceMonitor } from "./source-monitor.ts";
 import { SharedTableReflectors } from "./tables/shared-table-reflectors.ts";
 
 export interface LocatedObject {
@@ -58,6 +59,7 @@ export class ClusterAccess {
   readonly names: NameIndex = new NameIndex();
   readonly previews: Previews = new Previews();
   readonly statuses: SharedStatuses;
+  readonly monitor: SourceMonitor;
   readonly #place: ClusterAccessOptions;
   #session: ObjectSession | undefined;
   #tables: SharedTableReflectors | undefined;
@@ -77,6 +79,8 @@ export class ClusterAccess {
     this.shells = shells;
     this.present = present;
     this.isPast = present !== this;
+    const onReturn = (): void => this.#forgetReadings();
+    this.monitor = new SourceMonitor({ clock, calls: session?.calls, store, onReturn });
     this.statuses = new SharedStatuses(
       (namespace, checkWanted) =>
         readClusterStatus(this.session, { namespace, maxPods: MAX_CHECKED_PODS, checkWanted }),
@@ -130,7 +134,7 @@ export class ClusterAccess {
   }
 
   /** Drops the watches and answers that an outage may have left hanging or outdated. */
-  forgetReadings(): void {
+  #forgetReadings(): void {
     this.statuses.forget();
     this.close();
     this.#past.clear();

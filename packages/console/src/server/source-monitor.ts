@@ -3,22 +3,31 @@
  * watch cannot tell: it is as silent on a frozen server as on an idle one.
  */
 import { isApiError } from "@sagong/api";
-import { errorText, sleep } from "@sagong/base";
+import { type Clock, errorText, sleep } from "@sagong/base";
+import type { ApiCalls } from "@sagong/client/objects";
 import { withTimeout } from "@sagong/client/session";
-import type { Outages, Source } from "../protocol/stream.ts";
-import type { ClusterAccess } from "./cluster-access.ts";
+import type { Outages, Source } from "../protocol/age.ts";
+import type { StoreAccess } from "./store/store-access.ts";
+
+export interface Sources {
+  readonly clock: Clock;
+  readonly calls: ApiCalls | undefined;
+  readonly store: StoreAccess;
+  /** Called when the API server answers again, before the pages learn it. */
+  readonly onReturn: () => void;
+}
 
 const PULSE_MS = 1_000;
 const TIMEOUT_MS = 5_000;
 
 export class SourceMonitor {
-  readonly #cluster: ClusterAccess;
+  readonly #sources: Sources;
   readonly #pages = new Set<(outages: Outages) => void>();
   #outages: Outages = {};
   #running: AbortController | undefined;
 
-  constructor(cluster: ClusterAccess) {
-    this.#cluster = cluster;
+  constructor(sources: Sources) {
+    this.#sources = sources;
   }
 
   /** Calls `tell` now, every second, and at each change. Returns the function that ends this. */
@@ -37,8 +46,8 @@ export class SourceMonitor {
   #start(): AbortController {
     const running = new AbortController();
     const { signal } = running;
-    const { hasSession, store, clock } = this.#cluster;
-    if (hasSession) void this.#check("cluster", (limit) => this.#askApiServer(limit), signal);
+    const { calls, store, clock } = this.#sources;
+    if (calls) void this.#check("cluster", (limit) => checkReadiness(calls, limit), signal);
     if (store.isGiven) void this.#check("store", (limit) => store.checkQuorum(limit), signal);
     const pulse = async (): Promise<void> => {
       for (; !signal.aborted; await sleep(clock, PULSE_MS, signal)) this.#tell();
@@ -52,7 +61,7 @@ export class SourceMonitor {
     ask: (limit: AbortSignal) => Promise<void>,
     signal: AbortSignal,
   ): Promise<void> {
-    const { clock } = this.#cluster;
+    const { clock, onReturn } = this.#sources;
     const name = source === "store" ? "the store" : "the API server";
     const limit = { ms: TIMEOUT_MS, message: () => `${name} does not answer` };
     for (let goodMs = clock.wallMs(); !signal.aborted; await sleep(clock, PULSE_MS, signal)) {
@@ -64,7 +73,7 @@ export class SourceMonitor {
       const before = this.#outages[source];
       if (reason === undefined) goodMs = clock.wallMs();
       if (reason === before?.reason) continue;
-      if (reason === undefined && source === "cluster") this.#cluster.forgetReadings();
+      if (reason === undefined && source === "cluster") onReturn();
       const sinceMs = before?.sinceMs ?? goodMs;
       const outage = reason === undefined ? undefined : { reason, sinceMs };
       this.#outages = { ...this.#outages, [source]: outage };
@@ -72,10 +81,15 @@ export class SourceMonitor {
     }
   }
 
+  #tell(): void {
+    for (const tell of this.#pages) tell(this.#outages);
+  }
+}
+
   /** An API server without its store still answers lists from its cache, but it is not ready. */
-  async #askApiServer(signal: AbortSignal): Promise<void> {
+  async function checkReadiness(calls: ApiCalls, signal: AbortSignal): Promise<void> {
     try {
-      await (await this.#cluster.session.calls.stream("/readyz", signal)).toArray();
+      await (await calls.stream("/readyz", signal)).toArray();
     } catch (error) {
       if (!isApiError(error) || error.code === 401) throw error;
       if (error.code < 500) return; // The user may not read this path, but the server has answered.
@@ -84,7 +98,3 @@ export class SourceMonitor {
     }
   }
 
-  #tell(): void {
-    for (const tell of this.#pages) tell(this.#outages);
-  }
-}

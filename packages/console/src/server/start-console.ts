@@ -10,7 +10,6 @@ import { answerRequest } from "./answer-request.ts";
 import { ClusterAccess } from "./cluster-access.ts";
 import { PortForwards } from "./forward/port-forwards.ts";
 import { SignIn } from "./sign-in.ts";
-import { SourceMonitor } from "./source-monitor.ts";
 import { Shells } from "./terminal/shells.ts";
 import { StoreAccess, type StoreChoice } from "./store/store-access.ts";
 
@@ -52,7 +51,7 @@ export async function startConsole(options: ConsoleOptions): Promise<ConsoleServ
     forwards,
     shells,
   });
-  const context = { signIn, cluster, monitor: new SourceMonitor(cluster) };
+  const context = { signIn, cluster };
   const server = createHttpServer({
     upgrades: true,
     handler: (request, response) => void answerRequest(request, response, context),

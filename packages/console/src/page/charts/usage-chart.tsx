@@ -14,6 +14,7 @@ import type { ChangeMark } from "../../protocol/timeline.ts";
 import { ErrorNote } from "../error-note.tsx";
 import { Card } from "../ui/card.tsx";
 import { clockText } from "../ui/time.tsx";
+import { useModule } from "../use-module.ts";
 import { ChangeMarks } from "./change-marks.tsx";
 
 export interface UsageChartProps {
@@ -33,16 +34,11 @@ export function UsageChart({
 }: UsageChartProps): JSX.Element {
   const frame = useRef<HTMLDivElement>(null);
   const pointed = useSignal<number | undefined>(undefined);
-  const error = useSignal<unknown>(undefined);
+  const { module, error } = useModule(() => import("./draw-plot.ts"));
   useEffect(() => {
     const onPoint = (step: number | undefined): void => void (pointed.value = step);
-    const drawn = import("./draw-plot.ts")
-      .then(
-        ({ drawPlot }) => frame.current && drawPlot(frame.current, { resource, history, onPoint }),
-      )
-      .catch((reason: unknown) => void (error.value = reason));
-    return () => void drawn.then((remove) => remove?.());
-  }, [history]);
+    return frame.current ? module?.drawPlot(frame.current, { resource, history, onPoint }) : undefined;
+  }, [module, history]);
   const { used, requested, limit } = history[resource];
   const step = pointed.value ?? used.length - 1;
   /** The step of the legend. If nothing ran at `step`, it is the last one with pods. */
@@ -60,7 +56,7 @@ export function UsageChart({
   );
   return (
     <Card title={TITLES[resource]} actions={value} class="chart">
-      <ErrorNote error={error.value} />
+      <ErrorNote error={error} />
       <div class="chart-area">
         <div class="chart-plot" ref={frame} role="img" aria-label={summary} />
         <ChangeMarks changes={changes} startMs={startMs} endMs={history.endMs} />

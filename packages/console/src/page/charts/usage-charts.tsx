@@ -27,8 +27,8 @@ export function UsageCharts({ place }: { readonly place: ObjectLocation }): JSX.
 }
 
 function Charts({ place }: { readonly place: ObjectLocation }): JSX.Element {
-  const { output, error } = useCall("usage", place).value;
-  const changes = useCall("changes", place).value;
+  const { output, error } = useCall("usage", place);
+  const changes = useCall("changes", place);
   const { history, notes = [] } = output ?? {};
   const isEmpty = output !== undefined && !history && notes.length === 0;
   return (

@@ -4,9 +4,9 @@ import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { ErrorNote } from "../error-note.tsx";
 import { useUnsavedText } from "../unsaved-text.ts";
-import { useWork } from "../use-work.ts";
+import { useModule } from "../use-module.ts";
 import { type ExplainedField, FieldNote } from "./field-note.tsx";
-import type { YamlEditor, YamlEditorOptions } from "./yaml-editor.ts";
+import type { YamlEditorOptions } from "./yaml-editor.ts";
 
 interface EditorFieldProps extends Omit<YamlEditorOptions, "onField"> {
   /** The first text. Later values of all properties are ignored. */
@@ -18,23 +18,19 @@ export function EditorField({ text, ...options }: EditorFieldProps): JSX.Element
   const explained = useSignal<ExplainedField | undefined>(undefined);
   const isChanged = useSignal(false);
   useUnsavedText(isChanged.value);
-  const { error, run } = useWork();
+  const { module, error } = useModule(() => import("./yaml-editor.ts"));
   useEffect(() => {
-    let editor: YamlEditor | undefined;
-    run(async () => {
-      const { openYamlEditor } = await import("./yaml-editor.ts");
-      if (!frame.current) return; // Closed before the editor was loaded.
-      const onField = (field: ExplainedField | undefined): void => {
-        explained.value = field;
-      };
-      const onChange = (changed: string): void => {
+    if (!module || !frame.current) return undefined;
+    const editor = module.openYamlEditor(frame.current, text, {
+      ...options,
+      onField: (field) => (explained.value = field),
+      onChange: (changed) => {
         isChanged.value = changed !== text;
         options.onChange(changed);
-      };
-      editor = openYamlEditor(frame.current, text, { ...options, onField, onChange });
+      },
     });
-    return () => editor?.close();
-  }, []);
+    return () => editor.close();
+  }, [module]);
   return (
     <div class="editor-field">
       <ErrorNote error={error} />

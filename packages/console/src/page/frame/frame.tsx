@@ -21,8 +21,8 @@ export function Frame({ children }: { readonly children: ComponentChildren }): J
   const closeMenu = (): void => {
     isMenuOpen.value = false;
   };
-  const summary = useCall("cluster", {}).value;
-  const types = useCall("types", {}).value;
+  const summary = useCall("cluster", {});
+  const types = useCall("types", {});
   useLayoutEffect(() => setFrameData(summary.output, types.output), [summary, types]);
   const age = pageAge.value;
   useEffect(closeMenu, [route.value]);

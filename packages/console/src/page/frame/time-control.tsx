@@ -36,7 +36,7 @@ export function TimeControl(): JSX.Element {
 
 function TimeSlider({ onClose }: { readonly onClose: () => void }): JSX.Element {
   const error = useSignal<unknown>(undefined);
-  const first = useCall("firstMoment", {}).value;
+  const first = useCall("firstMoment", {});
   const firstMs = first.output && Date.parse(first.output.time);
   /** The chosen slider position. Kept until the console shows that moment. */
   const chosen = useSignal<number | undefined>(undefined);

@@ -5,7 +5,7 @@ import { ArrowDown, ScrollText, Search } from "lucide-preact";
 import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
 import { addLines, positionsOf } from "../../logs/log-buffer.ts";
-import type { LogEnd, LogLine } from "../../protocol/logs.ts";
+import type { LogLine, LogsUpdate } from "../../protocol/logs.ts";
 import type { ObjectLocation } from "../../protocol/objects.ts";
 import { ErrorNote } from "../error-note.tsx";
 import { Button } from "../ui/button.tsx";
@@ -25,38 +25,21 @@ export const WITH_PODS: readonly string[] = [
   "services",
 ];
 
-const END_TEXTS: Readonly<Record<LogEnd, string>> = {
-  past: "up to that time",
-  deleted: "kept after its deletion",
-};
+const END_TEXTS = { past: "up to that time", deleted: "kept after its deletion" } as const;
 
 /** Reads the logs for as long as it is shown. */
 export function LogSection({ place }: { readonly place: ObjectLocation }): JSX.Element | null {
   return WITH_PODS.includes(place.type) ? <Logs place={place} /> : null;
 }
 
-interface Log {
-  readonly lines: readonly LogLine[];
-  readonly end: LogEnd | undefined;
-  readonly missing: readonly string[];
-}
-
 function Logs({ place }: { readonly place: ObjectLocation }): JSX.Element {
   const search = useSignal("");
   const isAtEnd = useSignal(true);
-  const { output, error } = useData<Log>({
-    source: "cluster",
-    key: "",
-    request: (known) => ({ kind: "logs", place, after: positionsOf(known?.lines ?? []) }),
-    take: (update, known) =>
-      update.kind === "logs"
-        ? {
-            lines: addLines(known?.lines ?? [], update.lines),
-            end: update.end,
-            missing: update.missing ?? known?.missing ?? [],
-          }
-        : undefined,
-  }).value;
+  const { output, error } = useData<"logs", LogsUpdate>({
+kind: "logs",
+request: (known) => ({ place, after: positionsOf(known?.lines ?? []) }),
+take: (update, known) => ({ ...known, ...update, lines: addLines(known?.lines ?? [], update.lines) }),
+});
   // The lines stand still while the user reads above the end.
   const shown = useRef<readonly LogLine[]>([]);
   if (isAtEnd.value) shown.current = output?.lines ?? [];
@@ -94,7 +77,7 @@ function Logs({ place }: { readonly place: ObjectLocation }): JSX.Element {
         )}
       </div>
       <ErrorNote error={error} />
-      {output?.missing.map((reason) => (
+      {output?.missing?.map((reason) => (
         <p key={reason} class="logs-note">
           Lines are missing: {reason}.
         </p>

@@ -21,7 +21,7 @@ const SHOWN = 50;
 const EXPANDED = 3;
 
 export function ChangeSection({ place, version }: SectionProps): JSX.Element {
-  const { output, error } = useCall("changes", place, version).value;
+  const { output, error } = useCall("changes", place, version);
   if (!output) return <Loading error={error} />;
   if (output.length === 0) {
     return (
@@ -46,7 +46,7 @@ export function ChangeSection({ place, version }: SectionProps): JSX.Element {
 
 /** Shows who deleted a missing object, and how to restore it. */
 export function DeletionNote({ place }: { readonly place: ObjectLocation }): JSX.Element {
-  const { output } = useCall("changes", place).value;
+  const { output } = useCall("changes", place);
   const [last] = output ?? [];
   if (past.value) return <EmptyState icon={SearchX} title="This object did not exist then." />;
   if (last?.what !== "deleted") {

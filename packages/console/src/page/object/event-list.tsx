@@ -17,7 +17,7 @@ interface EventListProps {
 
 /** The events of one object, latest first, with repeats as one row. */
 export function EventList({ place, version }: EventListProps): JSX.Element {
-  const { output, error } = useCall("events", place, version).value;
+  const { output, error } = useCall("events", place, version);
   return (
     <Card title="Events" isFlush>
       {!output && <Loading error={error} />}

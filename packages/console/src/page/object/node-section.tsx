@@ -14,7 +14,7 @@ import type { SectionProps } from "../explanation/explanation.tsx";
 const MAX_PODS = 50;
 
 export function NodeSection({ place, version }: SectionProps): JSX.Element {
-  const { output, error } = useCall("nodeUse", place, version).value;
+  const { output, error } = useCall("nodeUse", place, version);
   return (
     <Card title="Pods on this node" class="node-use" isFlush>
       {output ? <NodeAmounts use={output} /> : <Loading error={error} />}

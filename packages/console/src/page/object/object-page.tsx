@@ -38,17 +38,12 @@ export function ObjectPage({ place, typeTitle }: ObjectPageProps): JSX.Element {
   const isRevealed = useSignal(false);
   const revealsSecrets = isRevealed.value;
   const isHidden = place.type === "secrets" && !revealsSecrets;
-  const { output, error } = useData<LoadedObject>({
-    source: "cluster",
+  const { output, error } = useData<"object", LoadedObject>({
+kind: "object",
     key: String(revealsSecrets),
-    request: () => ({ kind: "object", place, revealsSecrets }),
-    take: (update, known) => {
-      if (update.kind !== "object") return undefined;
-      const { yaml, view } = update;
-      if (!yaml || !view) return { found: known?.found, isGone: true };
-      return { found: { yaml, view, isHidden }, isGone: false };
-    },
-  }).value;
+    request: () => ({ place, revealsSecrets }),
+    take: (update, known) => ({ found: update ? { ...update, isHidden } : known?.found, isGone: !update }),
+});
   if (output?.found && (!output.isGone || unsavedEditors.value > 0)) {
     const reveal = (isShown: boolean): void => {
       isRevealed.value = isShown;
@@ -81,7 +76,7 @@ function FoundPage({ place, typeTitle, found, isGone, onReveal }: FoundPageProps
   /** Grows with each undo on this page. */
   const round = useSignal(0);
   const version = `${round.value} ${yaml}`;
-  const { output, error } = useCall("why", place, version).value;
+  const { output, error } = useCall("why", place, version);
   const state = isGone ? undefined : withAnswer(view.state, output?.answer);
   return (
     <article class="page-body object-page" aria-busy={!output && error === undefined}>

@@ -9,7 +9,7 @@ import { useCall } from "../use-call.ts";
 import type { SectionProps } from "../explanation/explanation.tsx";
 
 export function TerminalSection({ place, version }: SectionProps): JSX.Element {
-  const { output, error } = useCall("containers", place, version).value;
+  const { output, error } = useCall("containers", place, version);
   if (!output) return <Loading error={error} />;
   if (output.length === 0) {
     return (

@@ -13,7 +13,7 @@ interface DeletedObjectsProps {
 }
 
 export function DeletedObjects({ namespace: chosen }: DeletedObjectsProps): JSX.Element | null {
-  const { output = [], error } = useCall("deleted", {}).value;
+  const { output = [], error } = useCall("deleted", {});
   const shown = output.filter(
     ({ namespace, name }) => chosen === undefined || (namespace ?? name) === chosen,
   );

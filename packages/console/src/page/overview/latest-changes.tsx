@@ -16,7 +16,7 @@ export function LatestChanges({
 }: {
   readonly namespace: string | undefined;
 }): JSX.Element {
-  const { output, error } = useCall("latestChanges", { namespace }).value;
+  const { output, error } = useCall("latestChanges", { namespace });
   if (!output?.changes) return <ErrorNote error={error} />;
   const timeline = (
     <LinkButton href={tableLink(TIMELINE, { namespace: namespace ?? "" })} variant="quiet" isSmall>
@@ -35,7 +35,6 @@ export function LatestChanges({
             <Icon of={kindIcon(kind)} />
             <SubjectLink subject={subject}>{`${kind.toLowerCase()}/${subject.name}`}</SubjectLink>
             <span class="dim">
-              {namespace === undefined && subject.namespace && `in ${subject.namespace}, `}
               {user ?? "somebody"}
               {time !== undefined && (
                 <>
@@ -44,6 +43,7 @@ export function LatestChanges({
               )}
             </span>
             <p class="dim" title={text}>
+              {namespace === undefined && subject.namespace && `in ${subject.namespace}: `}
               {text}
             </p>
           </li>

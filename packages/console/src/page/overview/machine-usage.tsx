@@ -10,7 +10,7 @@ const LABELS = { cpu: "CPU", memory: "Memory", disk: "Disk" };
 
 /** Shows nothing if nothing is measured, or if the user may not read nodes. */
 export function MachineUsage(): JSX.Element {
-  const { output, error } = useCall("machineUsage", {}).value;
+  const { output, error } = useCall("machineUsage", {});
   const gauges = (["cpu", "memory", "disk"] as const).flatMap((resource) => {
     const amounts = output?.[resource];
     return amounts ? { resource, ...amounts } : [];

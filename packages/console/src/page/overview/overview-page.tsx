@@ -26,7 +26,7 @@ interface OverviewProps {
 export function OverviewPage({ namespace }: OverviewProps): JSX.Element {
   const isNow = !past.value;
   const undos = useSignal(0);
-  const { output: status, error } = useCall("status", { namespace }, undos.value).value;
+  const { output: status, error } = useCall("status", { namespace }, undos.value);
   // The history costs the server a dozen requests, which would delay the incidents.
   const showsHistory = isNow && (status !== undefined || error !== undefined);
   return (

@@ -11,7 +11,7 @@ import { useCall } from "../use-call.ts";
 
 /** Without access to the store, there is nothing to show. The store's page says why. */
 export function StoreProblems(): JSX.Element | null {
-  const { output } = useCall("storeMembers", {}).value;
+  const { output } = useCall("storeMembers", {});
   if (!output) return null;
   const troubled = output.filter(({ problems }) => problems.length > 0);
   if (troubled.length === 0) return null;

@@ -21,7 +21,7 @@ export function PortSection({ place }: { readonly place: ObjectLocation }): JSX.
 function Ports({ place }: { readonly place: ObjectLocation }): JSX.Element {
   /** Incremented whenever a port is opened or closed. */
   const version = useSignal(0);
-  const { output = [], error } = useCall("ports", place, version.value).value;
+  const { output = [], error } = useCall("ports", place, version.value);
   const { isBusy, error: failure, run } = useWork();
   const typed = useSignal("");
   const open = (port: number): void => {

@@ -114,7 +114,7 @@ function useChoices(text: string): Offer {
   );
   const verb = split && verbs.find(({ words }) => words.includes(split.verb));
   const query = { text: split?.rest ?? text.trim(), types: verb?.types };
-  const { output = NOTHING, error, key } = useCall("search", query).value;
+  const { output = NOTHING, error, key } = useCall("search", query);
   const found = { ...output, error, isCurrent: key === JSON.stringify(query) };
   const objects = found.objects
     .filter(({ type }) => verb?.types.includes(type) ?? true)

@@ -22,7 +22,7 @@ export function KeyList({ settings }: Pick<Route, "settings">): JSX.Element {
   const isFollowed = follow !== undefined;
   /** Incremented for each change in the watched range. */
   const version = useSignal(0);
-  const { output, error } = useCall("storeKeys", { from, to, next }, version.value).value;
+  const { output, error } = useCall("storeKeys", { from, to, next }, version.value);
   const followButton = (
     <Button
       isSmall

@@ -26,7 +26,7 @@ export function KeyPage({ name }: { readonly name: string }): JSX.Element {
   const changes = useKeyChanges({ from: name, to: `${name}\\x00` });
   const isRevealed = useSignal(false);
   const input = { key: name, revealsSecrets: isRevealed.value };
-  const { output, error } = useCall("storeValue", input, changes.output?.revision).value;
+  const { output, error } = useCall("storeValue", input, changes.output?.revision);
   // A deleted key stays for as long as its editor has typed text.
   const shown = useRef<StoredValue | undefined>(undefined);
   if (output?.value || unsavedEditors.value === 0) shown.current = output?.value;

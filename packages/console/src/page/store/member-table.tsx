@@ -8,7 +8,7 @@ import type { StoreMember } from "../../protocol/store.ts";
 import { sizeText } from "./size-text.ts";
 
 export function MemberTable(): JSX.Element {
-  const { output, error } = useCall("storeMembers", {}).value;
+  const { output, error } = useCall("storeMembers", {});
   return (
     <Card title="Members" isFlush>
       {!output && <Loading error={error} />}

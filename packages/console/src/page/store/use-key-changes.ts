@@ -13,18 +13,17 @@ export interface KeyChanges {
 const MAX_EVENTS = 200;
 
 export function useKeyChanges(range: KeyRange): Data<KeyChanges> {
-  return useData<KeyChanges>({
+  return useData<"keys", KeyChanges>({
+kind: "keys",
     source: "store",
     key: JSON.stringify(range),
-    request: (known) => ({ kind: "keys", range, after: known?.revision }),
+    request: (known) => ({ range, after: known?.revision }),
     take: (update, known) =>
-      update.kind === "keys"
-        ? {
+({
             events: [...update.events.toReversed(), ...(known?.events ?? [])].slice(0, MAX_EVENTS),
             count: (known?.count ?? 0) + update.events.length + update.omitted,
             revision: update.revision,
             hasGap: update.hasGap ?? known?.hasGap,
-          }
-        : undefined,
-  }).value;
+}),
+});
 }

@@ -2,13 +2,13 @@
  * Shows one shell. The shell survives an interruption of the page's connection. After the shell
  * exits, Enter opens a new one, even if a rollout has replaced the pod.
  */
-import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { ObjectLocation } from "../../protocol/objects.ts";
 import type { ShellPosition, ShellUpdate } from "../../protocol/terminal.ts";
 import { ErrorNote } from "../error-note.tsx";
-import { type SubscriptionHandle, openSubscription } from "../stream.ts";
+import { openSubscription, type Subscription } from "../stream.ts";
+import { useModule } from "../use-module.ts";
 import type { ShellTab } from "./open-shells.ts";
 import type { PodTerminal } from "./pod-terminal.ts";
 
@@ -20,37 +20,29 @@ interface ShellViewProps {
 export function ShellView({ choice, isVisible }: ShellViewProps): JSX.Element {
   const frame = useRef<HTMLDivElement>(null);
   const terminal = useRef<PodTerminal | undefined>(undefined);
-  const error = useSignal<unknown>(undefined);
+  const { module, error } = useModule(() => import("./pod-terminal.ts"));
   useEffect(() => {
-    let connection: ShellConnection | undefined;
-    let isClosed = false;
-    const open = async (): Promise<void> => {
-      const { openPodTerminal } = await import("./pod-terminal.ts");
-      if (!frame.current || isClosed) return;
-      terminal.current = openPodTerminal(frame.current, {
-        onInput: (text) => connection?.type(text),
-        onSize: (columns, rows) => connection?.resize(columns, rows),
-      });
-      connection = new ShellConnection(choice, terminal.current);
-    };
-    open().catch((reason: unknown) => {
-      error.value = reason;
+    if (!module || !frame.current) return undefined;
+    let connection: ShellConnection | undefined = undefined;
+    terminal.current = module.openPodTerminal(frame.current, {
+      onInput: (text) => connection?.type(text),
+      onSize: (columns, rows) => connection?.resize(columns, rows),
     });
-    const leave = (): void => connection?.close(); // A closed tab does not come back for its shells.
+    connection = new ShellConnection(choice, terminal.current);
+    const leave = (): void => connection.close(); // A closed tab does not come back for its shells.
     addEventListener("pagehide", leave);
     return () => {
       removeEventListener("pagehide", leave);
-      isClosed = true;
-      connection?.close();
+      leave();
       terminal.current?.close();
     };
-  }, []);
+  }, [module]);
   useEffect(() => {
     if (isVisible) terminal.current?.focus();
   }, [isVisible]);
   return (
     <div hidden={!isVisible}>
-      <ErrorNote error={error.value} />
+      <ErrorNote error={error} />
       <div class="shell" ref={frame} />
     </div>
   );
@@ -68,7 +60,7 @@ const MAX_KEPT_INPUTS = 1_000;
 class ShellConnection {
   readonly #terminal: PodTerminal;
   readonly #container: string;
-  #part: SubscriptionHandle;
+  #part: Subscription<"terminal">;
   #size: readonly [columns: number, rows: number];
   /** The object in which to open the next shell. Undefined while a shell is open. */
   #next: ObjectLocation | undefined;
@@ -96,35 +88,30 @@ class ShellConnection {
 
   resize(columns: number, rows: number): void {
     this.#size = [columns, rows];
-    if (!this.#next) this.#part.sendOnce({ kind: "size", columns, rows });
+    if (!this.#next) this.#part.send({ columns, rows });
   }
 
   close(): void {
     this.#part.close();
   }
 
-  #open(place: ObjectLocation): SubscriptionHandle {
+  #open(place: ObjectLocation): Subscription<"terminal"> {
     this.#next = undefined;
     const container = this.#container;
     this.#isStarted = false;
     this.#inputs = [];
     this.#position = undefined;
-    return openSubscription(
-      () => ({ kind: "terminal", place, container, resumed: this.#position }),
-      (update) => {
-        if (update.kind === "terminal") this.#take(update.update, place);
-      },
-    );
+    return openSubscription("terminal", {
+request: () => ({ place, container, resumed: this.#position }),
+take: (update) => this.#take(update, place),
+fail: (reason) => this.#end(reason, place),
+});
   }
 
   #addInput(text: string): void {
     const input = { text, index: (this.#inputs.at(-1)?.index ?? -1) + 1 };
     if (this.#inputs.push(input) > MAX_KEPT_INPUTS) this.#inputs.shift();
-    if (this.#isStarted) this.#sendInput(input);
-  }
-
-  #sendInput(input: ShellInput): void {
-    this.#part.sendOnce({ kind: "input", ...input });
+    if (this.#isStarted) this.#part.send(input);
   }
 
   #take(update: ShellUpdate, place: ObjectLocation): void {
@@ -136,7 +123,7 @@ class ShellConnection {
       return this.#end("too much was typed without a connection", place);
     this.#isStarted = true;
     this.resize(...this.#size);
-    for (const input of missing) this.#sendInput(input);
+    for (const input of missing) this.#part.send(input);
   }
 
   #end(message: string, next: ObjectLocation): void {

@@ -33,7 +33,7 @@ export function TimelinePage({ settings }: Pick<Route, "settings">): JSX.Element
   const { namespace, hours = "" } = settings;
   const undos = useSignal(0);
   const query = { namespace, hours: Number(hours) || MAX_HOURS };
-  const { output: timeline, error } = useCall("timeline", query, undos.value).value;
+  const { output: timeline, error } = useCall("timeline", query, undos.value);
   const refresh = (): void => void undos.value++;
   const zoomed = timeline && zoomedView(timeline, settings);
   const view = timeline && (zoomed ?? (hours === "" ? fitToData(timeline) : timeline));

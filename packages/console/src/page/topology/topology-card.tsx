@@ -11,17 +11,15 @@ import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Loading } from "../ui/loading.tsx";
 import { useCall } from "../use-call.ts";
-import { useWork } from "../use-work.ts";
+import { useModule } from "../use-module.ts";
 import { Box } from "./box.tsx";
-
-type Graph = (props: { readonly topology: Topology }) => JSX.Element;
 
 /** A graph from left to right does not fit on a phone. */
 const NARROW = "(max-width: 800px)";
 
 /** Omitted for an object that is related to no other. */
 export function TopologyCard({ place, version }: SectionProps): JSX.Element | null {
-  const { output, error } = useCall("topology", place, version).value;
+  const { output, error } = useCall("topology", place, version);
   const isList = useSignal(matchMedia(NARROW).matches);
   useEffect(() => {
     const narrow = matchMedia(NARROW);
@@ -57,15 +55,8 @@ export function TopologyCard({ place, version }: SectionProps): JSX.Element | nu
 }
 
 function LoadedGraph({ topology }: { readonly topology: Topology }): JSX.Element {
-  const graph = useSignal<Graph | undefined>(undefined);
-  const { error, run } = useWork();
-  useEffect(() => {
-    run(async () => {
-      graph.value = (await import("./topology-graph.tsx")).TopologyGraph;
-    });
-  }, []);
-  if (graph.value) return <graph.value topology={topology} />;
-  return <Loading error={error} />;
+  const { module, error } = useModule(() => import("./topology-graph.tsx"));
+  return module ? <module.TopologyGraph topology={topology} /> : <Loading error={error} />;
 }
 
 function Branches({ branches }: { readonly branches: readonly TopologyBranch[] }): JSX.Element {

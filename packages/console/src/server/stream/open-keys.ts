@@ -1,34 +1,28 @@
 /** Sends a page the changes to the key range that it follows. */
 import { sleep } from "@sagong/base";
 import { CompactedError, type Event, EventType } from "@sagong/kv/client";
-import type { KeyEvent, KeyRange } from "../../protocol/store.ts";
+import type { KeyEvent } from "../../protocol/store.ts";
+import type { Requests } from "../../protocol/stream.ts";
 import { keyText } from "../../store/key-text.ts";
 import { rangeBytes } from "../store/list-keys.ts";
-import type { FollowOptions } from "./part-options.ts";
+import type { Part } from "./part.ts";
 
 /** Minimum time between two updates. */
 const PAUSE_MS = 200;
 /** Maximum number of changes in one update. Pages show the latest. */
 const MAX_EVENTS = 100;
 
-interface KeysRequest {
-  readonly id: number;
-  readonly range: KeyRange;
-  readonly after?: number | undefined;
-}
-
 export async function followKeys(
-  { id, range, after }: KeysRequest,
-  options: FollowOptions,
+  { range, after }: Requests["keys"], part: Part<"keys">
 ): Promise<void> {
-  const { cluster, send, signal } = options;
+  const { cluster, send, signal } = part;
   const bytes = rangeBytes(range);
   const { header } = await cluster.store.request((client) =>
     client.range({ key: bytes.key, countOnly: true }, { signal }),
   );
   // A restored store may be behind the page.
   let revision = Math.min(after ?? Infinity, header?.revision ?? 0);
-  await send({ kind: "keys", id, events: [], omitted: 0, revision });
+  await send({ events: [], omitted: 0, revision });
   /** Changes that wait for the next update. */
   const waiting: KeyEvent[] = [];
   let omitted = 0;
@@ -39,7 +33,7 @@ export async function followKeys(
       await sleep(cluster.clock, PAUSE_MS, signal);
       const update = { events: waiting.splice(0), omitted, revision };
       omitted = 0;
-      await send({ kind: "keys", id, ...update });
+      await send(update);
     }
     isSending = false;
   };
@@ -53,8 +47,8 @@ export async function followKeys(
     }
   } catch (error) {
     if (!(error instanceof CompactedError)) throw error;
-    await send({ kind: "keys", id, events: [], omitted: 0, revision, hasGap: true });
-    await followKeys({ id, range }, options);
+    await send({ events: [], omitted: 0, revision, hasGap: true });
+    await followKeys({ range }, part);
   }
 }
 

@@ -17,16 +17,9 @@ import {
 import { queryText, resourcePath } from "@sagong/client/rest";
 import { type ContainerRun, containerRuns } from "../../logs/container-runs.ts";
 import { MAX_LINES } from "../../logs/log-buffer.ts";
-import type { LogEnd, LogLine, LogPositions } from "../../protocol/logs.ts";
-import type { ObjectLocation } from "../../protocol/objects.ts";
+import type { LogLine, LogsRequest } from "../../protocol/logs.ts";
 import { findPods } from "../find-pods.ts";
-import type { FollowOptions } from "./part-options.ts";
-
-interface LogsRequest {
-  readonly id: number;
-  readonly place: ObjectLocation;
-  readonly after?: LogPositions;
-}
+import type { Part } from "./part.ts";
 
 interface LogReader {
   readonly calls: ApiCalls;
@@ -49,11 +42,10 @@ const MAX_RUNS = 200;
 /** Maximum number of past runs. The API server reads the history for each, one after the other. */
 const MAX_PAST_RUNS = 20;
 
-export async function followLogs(request: LogsRequest, options: FollowOptions): Promise<void> {
-  const { id, place, after } = request;
-  const { cluster, send, signal } = options;
+export async function followLogs({ place, after }: LogsRequest, part: Part<"logs">): Promise<void> {
+  const { cluster, send, signal } = part;
   const { session } = cluster;
-  const { add, flush } = createLineQueue(id, options);
+  const { add, flush } = createLineQueue(part);
   const reader = {
     calls: session.calls,
     namespace: place.namespace,
@@ -61,9 +53,9 @@ export async function followLogs(request: LogsRequest, options: FollowOptions): 
     after: { ...after },
     add,
   };
-  const end = async (why: LogEnd, missing: readonly string[]): Promise<void> => {
+  const end = async (why: "past" | "deleted", missing: readonly string[]): Promise<void> => {
     await flush();
-    await send({ kind: "logs", id, lines: [], end: why, missing });
+    await send({ lines: [], end: why, missing });
   };
   if (cluster.isPast) {
     const { pods } = await findPods(place, cluster);
@@ -76,7 +68,7 @@ export async function followLogs(request: LogsRequest, options: FollowOptions): 
   for (let round = 0; !signal.aborted; round++) {
     const found = await ifFound(findPods(place, cluster));
     if (!found) break;
-    await send({ kind: "logs", id, lines: [], missing: failures.splice(0) });
+    await send({ lines: [], end: null, missing: failures.splice(0) });
     if (round === 0 && found.pods.length === 0) {
       const [deleted] = await findDeletedPodsOf(session, found.object);
       if (deleted) await readPastRuns([deleted.last.pod], { ...reader, calls: deleted.last.calls });
@@ -101,8 +93,7 @@ export async function followLogs(request: LogsRequest, options: FollowOptions): 
 
 /** Collects lines, and sends them to the page in batches. */
 function createLineQueue(
-  id: number,
-  { cluster, send, signal, fail }: FollowOptions,
+  { cluster, send, signal, fail }: Part<"logs">,
 ): Pick<LogReader, "add"> & { readonly flush: () => Promise<void> } {
   const waiting: LogLine[] = [];
   /** Resolves when the page has taken the waiting lines. */
@@ -110,7 +101,7 @@ function createLineQueue(
   const sendWaiting = async (): Promise<void> => {
     await delay(cluster.session.clock, SEND_MS, signal);
     sent = undefined;
-    await send({ kind: "logs", id, lines: waiting.splice(0) });
+    await send({ lines: waiting.splice(0) });
   };
   return {
     add: async (line) => {

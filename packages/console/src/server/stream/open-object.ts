@@ -12,9 +12,10 @@ import {
 } from "@sagong/client/objects";
 import { stateOf } from "@sagong/insight/status";
 import { actionsOfObject } from "../../actions/offered-actions.ts";
-import type { ObjectLocation, ObjectView } from "../../protocol/objects.ts";
+import type { ObjectView } from "../../protocol/objects.ts";
+import type { Requests } from "../../protocol/stream.ts";
 import { needsPrintedRow, summarize } from "../../summary/summarize.ts";
-import type { FollowOptions } from "./part-options.ts";
+import type { Part } from "./part.ts";
 
 /**
  * Minimum time between two updates. After each update, the page requests the explanation and the
@@ -22,22 +23,17 @@ import type { FollowOptions } from "./part-options.ts";
  */
 const PAUSE_MS = 500;
 
-interface ObjectRequest {
-  readonly id: number;
-  readonly place: ObjectLocation;
-  readonly revealsSecrets?: boolean;
-}
-
 export async function followShownObject(
-  { id, place, revealsSecrets }: ObjectRequest,
-  { cluster, send, signal }: FollowOptions,
+  { place, revealsSecrets }: Requests["object"],
+  { cluster, send, signal }: Part<"object">,
 ): Promise<void> {
   const { session, isPast } = cluster;
   const { resource, key } = await cluster.locate(place);
   const show = async (object: KubeObject | undefined): Promise<void> => {
     const shown = revealsSecrets ? object : hideSecretValues(object);
-    const view = shown && (await readView(shown, resource, session));
-    await send({ kind: "object", id, yaml: shown && yamlText(withoutManagedFields(shown)), view });
+    if (!shown) return send(null);
+    const view = await readView(shown, resource, session);
+    await send({ yaml: yamlText(withoutManagedFields(shown)), view });
   };
   if (isPast) return show(await ifFound(session.calls.get(resource, key)));
   for await (const object of followObject(session, resource, { ...key, signal })) {

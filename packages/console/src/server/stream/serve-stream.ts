@@ -1,115 +1,70 @@
-/** Serves the WebSocket of one page, which carries all its live updates. */
+/** Serves the WebSocket of one page, which carries all its data. */
+import { EventEmitter, on } from "node:events";
 import { decodeUtf8, errorText } from "@sagong/base";
 import { ObjectError } from "@sagong/client/objects";
 import type { AcceptedSocket } from "@sagong/client/streaming";
-import type { DataRequest, Pulse, StreamRequest, StreamUpdate } from "../../protocol/stream.ts";
+import type { PartKind, Requests, StreamRequest, StreamUpdate } from "../../protocol/stream.ts";
 import { findCall } from "../calls.ts";
 import type { ClusterAccess } from "../cluster-access.ts";
 import { describeFailure } from "../describe-failure.ts";
-import type { SourceMonitor } from "../source-monitor.ts";
 import { followKeys } from "./open-keys.ts";
 import { followLogs } from "./open-logs.ts";
 import { followShownObject } from "./open-object.ts";
 import { followTable } from "./open-table.ts";
-import { OpenTerminal } from "./open-terminal.ts";
-import type { FollowOptions, PartOptions } from "./part-options.ts";
+import { followTerminal } from "./open-terminal.ts";
+import { DISCONNECTED, type Part } from "./part.ts";
 
-/** A part of a page that gets updates. */
-interface OpenPart {
-  change(request: StreamRequest): void;
-  close(): void;
-  /** Called instead of `close()` if the connection was lost and the page may come back. */
-  disconnect?(): void;
-}
+type Follow<K extends PartKind> = (request: Requests[K], part: Part<K>) => Promise<void>;
+
+const FOLLOW: { readonly [K in PartKind]: Follow<K> } = {
+  call: async ({ name, input }, { cluster, signal, send }) =>
+    send(await findCall(`/call/${name}`)?.(input, cluster, signal)),
+  table: followTable,
+  object: followShownObject,
+  logs: followLogs,
+  keys: followKeys,
+  terminal: followTerminal,
+};
 
 /** Maximum number of parts of one page. A page has a few. */
 const MAX_PARTS = 100;
 
 /** Resolves when the page disconnects. */
-export async function serveStream(
-  socket: AcceptedSocket,
-  cluster: ClusterAccess,
-  monitor: SourceMonitor,
-): Promise<void> {
-  const parts = new Map<number, OpenPart>();
-  const send = (update: StreamUpdate | Pulse): Promise<void> => socket.send(JSON.stringify(update));
-  const stopPulses = monitor.follow((outages) => void send({ kind: "pulse", outages }));
-  const take = (request: StreamRequest): void => {
-    const { id, kind } = request;
-    const known = parts.get(id);
-    if (kind === "close") {
-      known?.close();
-      parts.delete(id);
-    } else if (known) {
-      known.change(request);
-    } else if (kind === "input" || kind === "size") {
-      throw new ObjectError(`there is no terminal ${id}`);
-    } else if (parts.size < MAX_PARTS) {
-      const open = { cluster, send };
-      parts.set(
-        id,
-        kind === "terminal" ? new OpenTerminal(request, open) : openData(request, open),
-      );
-    } else {
-      throw new ObjectError(`expected at most ${MAX_PARTS} open parts`);
-    }
+export async function serveStream(socket: AcceptedSocket, present: ClusterAccess): Promise<void> {
+  const parts = new Map<number, AbortController>();
+  const inbox = new EventEmitter().setMaxListeners(MAX_PARTS);
+  const tell = (update: StreamUpdate): Promise<void> => socket.send(JSON.stringify(update));
+  const stopPulses = present.monitor.follow((outages) => void tell({ kind: "pulse", outages }));
+  const take = (asked: StreamRequest): void => {
+    const { id } = asked;
+    if (asked.kind === "message") return void inbox.emit(String(id), asked.message);
+    parts.get(id)?.abort(new Error("closed"));
+    parts.delete(id);
+    if (asked.kind === "close") return;
+    if (parts.size >= MAX_PARTS) throw new ObjectError(`expected at most ${MAX_PARTS} open parts`);
+    const { signal } = parts.getOrInsert(id, new AbortController());
+    const send = (update: unknown): Promise<void> => tell({ kind: "update", id, update });
+    const fail = async (error: unknown): Promise<void> => {
+      const { status, message: reason } = describeFailure(error);
+      const isRefusal = status < 500 && status !== 401 && status !== 429;
+      if (!signal.aborted) await tell({ kind: isRefusal ? "refused" : "failed", id, reason });
+    };
+    // Only the console's own page has a token, so its requests and messages fit their kind.
+    const follow = FOLLOW[asked.kind] as (request: object, part: object) => Promise<void>;
+    const messages = on(inbox, String(id), { signal });
+    present
+      .at(asked.at)
+      .then((cluster) => follow(asked.request, { cluster, signal, messages, send, fail }))
+      .catch(fail);
   };
   let refusal: string | undefined;
   try {
-    for await (const message of socket.messages) {
-      take(JSON.parse(decodeUtf8(message)) as StreamRequest); // Only the console's own page has a token.
-    }
+    for await (const text of socket.messages) take(JSON.parse(decodeUtf8(text)) as StreamRequest);
   } catch (error) {
     refusal = errorText(error); // The page connects again. Its developer tools show the reason.
   } finally {
     stopPulses();
-    for (const part of parts.values()) {
-      if (part.disconnect) part.disconnect();
-      else part.close();
-    }
+    for (const part of parts.values()) part.abort(DISCONNECTED);
     socket.close(refusal);
-  }
-}
-
-type OpeningRequest = DataRequest & { readonly id: number; readonly at?: number | undefined };
-
-function openData(request: OpeningRequest, { cluster, send }: PartOptions): OpenPart {
-  const closing = new AbortController();
-  const { signal } = closing;
-  const fail = async (error: unknown): Promise<void> => {
-    const { status, message } = describeFailure(error);
-    const isRefusal = status < 500 && status !== 401 && status !== 429;
-    if (!signal.aborted) await send({ kind: "failed", id: request.id, message, isRefusal });
-  };
-  const latest: FollowOptions["latest"] = { request };
-  cluster
-    .at(request.at)
-    .then((then) => follow(request, { cluster: then, send, signal, fail, latest }))
-    .catch(fail);
-  return {
-    change: (next) => {
-      latest.request = next;
-      latest.onChange?.();
-    },
-    close: () => closing.abort(new Error("closed")),
-  };
-}
-
-async function follow(request: OpeningRequest, options: FollowOptions): Promise<void> {
-  switch (request.kind) {
-    case "call": {
-      const call = findCall(`/call/${request.name}`);
-      if (!call) throw new ObjectError(`there is no call ${request.name}`);
-      const output = await call(request.input, options.cluster, options.signal);
-      return options.send({ kind: "answer", id: request.id, output });
-    }
-    case "table":
-      return followTable(request, options);
-    case "object":
-      return followShownObject(request, options);
-    case "logs":
-      return followLogs(request, options);
-    case "keys":
-      return followKeys(request, options);
   }
 }

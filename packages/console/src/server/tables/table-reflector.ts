@@ -41,6 +41,7 @@ export class TableReflector {
   /** The own states of the rows that show the verdict of `why` instead. */
   readonly #overruled = new Map<string, Health | undefined>();
   #columns: readonly ColumnName[] = [];
+  readonly #loaded = Promise.withResolvers<void>();
   #isLoading = true;
   #failure: unknown;
   #version: string | undefined;
@@ -80,16 +81,8 @@ export class TableReflector {
   }
 
   /** Resolves when all objects are there, or if they cannot be read. */
-  async waitUntilLoaded(): Promise<void> {
-    while (this.#isLoading) {
-      await new Promise<void>((resolve) => {
-        const stop = this.onChange((key) => {
-          if (key !== undefined) return;
-          stop();
-          resolve();
-        });
-      });
-    }
+  waitUntilLoaded(): Promise<void> {
+    return this.#loaded.promise;
   }
 
   /** Returns a function that removes the listener. */
@@ -206,6 +199,7 @@ export class TableReflector {
   #settle(failure: unknown): void {
     this.#isLoading = false;
     this.#failure = failure;
+    this.#loaded.resolve();
     for (const listener of this.#listeners) listener(undefined, undefined);
   }
 }
