@@ -154,16 +154,15 @@ it("the console shows the values of a secret only on request", async () => {
     const page = await signIn(address.trim());
     for (const [kind, input] of Object.entries(STREAM_INPUTS)) {
       if (typeof input === "string") continue;
-      const update = await page.open({ kind, ...input });
-      expect([JSON.parse(update).kind, ...leaksOf(update)]).toEqual([kind]);
+      const update = await page.open(kind, input);
+      expect([JSON.parse(update).kind, ...leaksOf(update)]).toEqual(["update"]);
     }
-    const revealed = await page.open({
-      kind: "object",
+    const revealed = await page.open("object", {
       ...Object(STREAM_INPUTS.object),
       revealsSecrets: true,
     });
     expect(leaksOf(revealed)).toHaveLength(1);
-    const inputs = callInputs(JSON.parse(revealed).yaml, Number(past));
+    const inputs = callInputs(JSON.parse(revealed).update.yaml, Number(past));
     expect(Object.keys(inputs).toSorted()).toEqual(CALL_NAMES.toSorted());
     for (const [name, each] of Object.entries(inputs)) {
       if (typeof each === "string") continue;

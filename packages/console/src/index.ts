@@ -1,5 +1,5 @@
 export type { CallName, ConsoleCalls } from "./protocol/calls.ts";
-export type { OpeningRequest } from "./protocol/stream.ts";
+export type { Requests } from "./protocol/stream.ts";
 export { INTENT_KINDS } from "./server/actions/previews.ts";
 export { CALL_NAMES } from "./server/calls.ts";
 export { type ConsoleOptions, startConsole } from "./server/start-console.ts";

@@ -1,6 +1,6 @@
 /** Uses every call and stream of the web console in the planted cluster, as its page does. */
-import { once } from "node:events";
-import type { CallName, ConsoleCalls, OpeningRequest } from "@sagong/console";
+import { on, once } from "node:events";
+import type { CallName, ConsoleCalls, Requests } from "@sagong/console";
 import { WebSocket } from "ws";
 import { MARKER, PIN, secret } from "./plant.ts";
 
@@ -36,6 +36,7 @@ export function callInputs(
     { ...edit(changed), after: JSON.stringify(secret({ stringData: MARKER })) },
   ];
   return {
+    ping: [{}],
     cluster: [{}],
     types: [{}],
     status: [{}],
@@ -81,21 +82,20 @@ export function callInputs(
   };
 }
 
-type Opening<K> = Omit<Extract<OpeningRequest, { kind: K }>, "id" | "kind">;
-
 /** The inputs of each stream, or the reason why it has none. */
-export const STREAM_INPUTS: { readonly [K in OpeningRequest["kind"]]: Opening<K> | string } = {
-  object: { place: login },
-  table: { query: { type: "secrets", search: "", isTroubleOnly: false, first: 0, count: 10 } },
-  logs: { place: talker },
+export const STREAM_INPUTS: { readonly [K in keyof Requests]: Requests[K] | string } = {
+  call: { name: "why", input: login },
+  object: { place: login, revealsSecrets: false },
+  table: { type: "secrets", search: "", isTroubleOnly: false, first: 0, count: 10 },
+  logs: { place: talker, after: {} },
   keys: "It follows the keys that an administrator of the store chooses, like kv watch",
   terminal: "It is a shell in a container, like exec -it",
 };
 
 export interface ConsolePage {
   call(name: string, input: object): Promise<{ readonly isOk: boolean; readonly text: string }>;
-  /** Resolves with the first update of a stream. */
-  open(request: object): Promise<string>;
+  /** Resolves with the first update of a stream that has content. */
+  open(kind: string, request: object): Promise<string>;
 }
 
 export async function signIn(address: string): Promise<ConsolePage> {
@@ -109,13 +109,17 @@ export async function signIn(address: string): Promise<ConsolePage> {
       const response = await post(`/call/${name}`, input, { authorization: `Bearer ${token}` });
       return { isOk: response.ok, text: await response.text() };
     },
-    open: async (request) => {
+    open: async (kind, request) => {
       const socket = new WebSocket(`${origin}/stream`, ["console.sagong.dev", `bearer.${token}`]);
       await once(socket, "open");
-      socket.send(JSON.stringify({ id: 1, ...request }));
-      const [update] = await once(socket, "message");
-      socket.close();
-      return String(update);
+      socket.send(JSON.stringify({ id: 1, kind, request }));
+      for await (const [message] of on(socket, "message", { close: ["close"] })) {
+        const text = String(message);
+        if (/^\{"kind":"pulse"|"(?:lines|rows)":\[\]/.test(text)) continue;
+        socket.close();
+        return text;
+      }
+      throw new Error(`the stream ${kind} has ended without content`);
     },
   };
 }

@@ -49,7 +49,10 @@ let socket: WebSocket | undefined;
 let lastId = 0;
 
 /** Opens a part of the page. Pages use `useData()`, which adds the age and the retries. */
-export function openSubscription<K extends PartKind>(kind: K, subscriber: Subscriber<K>): Subscription<K> {
+export function openSubscription<K extends PartKind>(
+  kind: K,
+  subscriber: Subscriber<K>,
+): Subscription<K> {
   const id = ++lastId;
   parts.set(id, { ...subscriber, kind });
   open(id);
@@ -98,7 +101,8 @@ async function reconnect(): Promise<void> {
 
 function take(message: StreamUpdate): void {
   if (message.kind === "pulse") {
-    if (JSON.stringify(message.outages) !== JSON.stringify(down.value)) down.value = message.outages;
+    if (JSON.stringify(message.outages) !== JSON.stringify(down.value))
+      down.value = message.outages;
     return;
   }
   const part = parts.get(message.id);

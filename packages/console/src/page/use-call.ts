@@ -1,4 +1,5 @@
 /** Answers of the server that are read again at intervals. */
+import { signal } from "@preact/signals";
 import type { CallInput, CallName, CallOutput } from "../protocol/calls.ts";
 import { hasHistory } from "./frame-data.ts";
 import { past } from "./past.ts";
@@ -23,21 +24,27 @@ const OWN_REFRESH_MS: { readonly [N in CallName]?: (answer: CallOutput<N>) => nu
   firstMoment: () => Infinity,
 };
 
-/** Asks about the shown moment. A new `version` asks again at once. */
-export function useCall<N extends CallName>(
-  name: N,
-  input: CallInput<N>,
-  version?: unknown,
-): Data<CallOutput<N>> {
+const changes = signal(0);
+
+/** Asks all questions of the page again at once. Call it when something is known to have changed. */
+export function refreshPage(): void {
+  changes.value = changes.peek() + 1;
+}
+
+/** Asks about the shown moment. */
+export function useCall<N extends CallName>(name: N, input: CallInput<N>): Data<CallOutput<N>> {
+  const isOfFrame = name === "cluster" || name === "types";
+  const isFixed = past.value && !isOfFrame && name !== "search";
   return useData<"call", CallOutput<N>>({
-kind: "call",
+    kind: "call",
     source: name.startsWith("store") ? "store" : "cluster",
     key: JSON.stringify(input),
-    version,
+    version: isOfFrame || name === "usage" ? 0 : changes.value,
     request: () => ({ name, input }),
     // An equal answer keeps its identity, so that nothing is drawn again.
-    take: (output, known) => JSON.stringify(output) === JSON.stringify(known) ? known : (output as CallOutput<N>),
-    refreshMs: OWN_REFRESH_MS[name] ?? (() => (past.peek() ? Infinity : REFRESH_MS)),
-    isOfFrame: name === "cluster" || name === "types",
+    take: (output, known) =>
+      JSON.stringify(output) === JSON.stringify(known) ? known : (output as CallOutput<N>),
+    refreshMs: isFixed ? () => Infinity : (OWN_REFRESH_MS[name] ?? (() => REFRESH_MS)),
+    isOfFrame,
   });
 }

@@ -12,10 +12,10 @@ export function useTable(query: TableQuery): Data<TableContent> {
   const received = useRef<readonly TableRow[]>([]);
   const key = JSON.stringify([query.type, query.namespace]);
   const data = useData<"table", TableContent>({
-kind: "table",
+    kind: "table",
     key,
     request: () => query,
-message: query,
+    message: query,
     take: (update, known) => {
       received.current = applyRowChanges(received.current, update.rows);
       // After an interruption, the old rows stay until all new ones are there.

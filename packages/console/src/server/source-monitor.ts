@@ -86,15 +86,14 @@ export class SourceMonitor {
   }
 }
 
-  /** An API server without its store still answers lists from its cache, but it is not ready. */
-  async function checkReadiness(calls: ApiCalls, signal: AbortSignal): Promise<void> {
-    try {
-      await (await calls.stream("/readyz", signal)).toArray();
-    } catch (error) {
-      if (!isApiError(error) || error.code === 401) throw error;
-      if (error.code < 500) return; // The user may not read this path, but the server has answered.
-      const failed = /\[-\]([^\n\\"]+)/.exec(error.message)?.[1] ?? error.message;
-      throw new Error(`the API server is not ready: ${failed}`, { cause: error });
-    }
+/** An API server without its store still answers lists from its cache, but it is not ready. */
+async function checkReadiness(calls: ApiCalls, signal: AbortSignal): Promise<void> {
+  try {
+    await (await calls.stream("/readyz", signal)).toArray();
+  } catch (error) {
+    if (!isApiError(error) || error.code === 401) throw error;
+    if (error.code < 500) return; // The user may not read this path, but the server has answered.
+    const failed = /\[-\]([^\n\\"]+)/.exec(error.message)?.[1] ?? error.message;
+    throw new Error(`the API server is not ready: ${failed}`, { cause: error });
   }
-
+}

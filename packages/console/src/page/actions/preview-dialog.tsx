@@ -13,6 +13,7 @@ import { call } from "../session.ts";
 import { Button } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { Loading } from "../ui/loading.tsx";
+import { refreshPage } from "../use-call.ts";
 import { PreviewView } from "./preview-view.tsx";
 
 export interface PreviewDialogProps {
@@ -170,6 +171,7 @@ function usePreview(
     try {
       const result = await call("confirm", { id: shown.preview.id });
       const isDone = result.state === "done" && !result.steps.some(({ fault }) => fault);
+      refreshPage();
       if (isDone) onDone?.();
       if (signal.aborted) return;
       // The page itself shows what has become of one object.

@@ -11,21 +11,15 @@ interface UndoButtonProps {
   readonly revision: number;
   /** Default: `Undo`. */
   readonly name?: string;
-  readonly onUndo?: () => void;
 }
 
 /** Opens the preview of an undo. Renders nothing while the console shows the past. */
 export function UndoButton(props: UndoButtonProps): JSX.Element | null {
-  const { place, revision, name = "Undo", onUndo } = props;
+  const { place, revision, name = "Undo" } = props;
   if (past.value) return null;
   const intent = { kind: "undo", place, revision } as const;
   const dialog = (
-    <PreviewDialog
-      title={`${name}: ${place.name}`}
-      verb={`${name} now`}
-      intent={intent}
-      onDone={onUndo}
-    />
+    <PreviewDialog title={`${name}: ${place.name}`} verb={`${name} now`} intent={intent} />
   );
   return (
     <Button class="undo" isSmall icon={Undo2} onClick={() => showDialog(dialog)}>

@@ -37,7 +37,9 @@ export function UsageChart({
   const { module, error } = useModule(() => import("./draw-plot.ts"));
   useEffect(() => {
     const onPoint = (step: number | undefined): void => void (pointed.value = step);
-    return frame.current ? module?.drawPlot(frame.current, { resource, history, onPoint }) : undefined;
+    return frame.current
+      ? module?.drawPlot(frame.current, { resource, history, onPoint })
+      : undefined;
   }, [module, history]);
   const { used, requested, limit } = history[resource];
   const step = pointed.value ?? used.length - 1;

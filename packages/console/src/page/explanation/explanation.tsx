@@ -10,12 +10,6 @@ import { StateMark } from "../ui/state-mark.tsx";
 import { CopyButton } from "./copy-button.tsx";
 import { tabLink } from "../tab-link.ts";
 
-export interface SectionProps {
-  readonly place: ObjectLocation;
-  /** Changes whenever the object changes. */
-  readonly version: string;
-}
-
 interface ExplanationProps {
   /** Undefined until the answer arrives. */
   readonly explanation: ExplanationData | undefined;

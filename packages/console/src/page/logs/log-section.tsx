@@ -36,10 +36,14 @@ function Logs({ place }: { readonly place: ObjectLocation }): JSX.Element {
   const search = useSignal("");
   const isAtEnd = useSignal(true);
   const { output, error } = useData<"logs", LogsUpdate>({
-kind: "logs",
-request: (known) => ({ place, after: positionsOf(known?.lines ?? []) }),
-take: (update, known) => ({ ...known, ...update, lines: addLines(known?.lines ?? [], update.lines) }),
-});
+    kind: "logs",
+    request: (known) => ({ place, after: positionsOf(known?.lines ?? []) }),
+    take: (update, known) => ({
+      ...known,
+      ...update,
+      lines: addLines(known?.lines ?? [], update.lines),
+    }),
+  });
   // The lines stand still while the user reads above the end.
   const shown = useRef<readonly LogLine[]>([]);
   if (isAtEnd.value) shown.current = output?.lines ?? [];

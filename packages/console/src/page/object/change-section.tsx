@@ -13,15 +13,14 @@ import { EmptyState } from "../ui/empty-state.tsx";
 import { Loading } from "../ui/loading.tsx";
 import { clockText } from "../ui/time.tsx";
 import { useCall } from "../use-call.ts";
-import type { SectionProps } from "../explanation/explanation.tsx";
 
 /** Number of recent changes to show. */
 const SHOWN = 50;
 /** Number of recent changes whose fields are shown at once. */
 const EXPANDED = 3;
 
-export function ChangeSection({ place, version }: SectionProps): JSX.Element {
-  const { output, error } = useCall("changes", place, version);
+export function ChangeSection({ place }: { readonly place: ObjectLocation }): JSX.Element {
+  const { output, error } = useCall("changes", place);
   if (!output) return <Loading error={error} />;
   if (output.length === 0) {
     return (
@@ -34,12 +33,7 @@ export function ChangeSection({ place, version }: SectionProps): JSX.Element {
   const note = output.length > SHOWN && <span class="badge">{`${SHOWN} of ${output.length}`}</span>;
   return (
     <Card title="Changes" actions={note} isFlush>
-      <MarkList
-        row={place}
-        marks={output.slice(0, SHOWN)}
-        expanded={EXPANDED}
-        onUndo={() => undefined}
-      />
+      <MarkList row={place} marks={output.slice(0, SHOWN)} expanded={EXPANDED} />
     </Card>
   );
 }

@@ -9,15 +9,9 @@ import { Loading } from "../ui/loading.tsx";
 import { Time } from "../ui/time.tsx";
 import { useCall } from "../use-call.ts";
 
-interface EventListProps {
-  readonly place: ObjectLocation;
-  /** The events are read again whenever it changes. */
-  readonly version: unknown;
-}
-
 /** The events of one object, latest first, with repeats as one row. */
-export function EventList({ place, version }: EventListProps): JSX.Element {
-  const { output, error } = useCall("events", place, version);
+export function EventList({ place }: { readonly place: ObjectLocation }): JSX.Element {
+  const { output, error } = useCall("events", place);
   return (
     <Card title="Events" isFlush>
       {!output && <Loading error={error} />}

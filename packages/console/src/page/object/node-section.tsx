@@ -1,6 +1,7 @@
 /** Shows how much of a node its pods request, and what each of them uses. */
 import { formatCount } from "@sagong/base";
 import type { JSX } from "preact";
+import type { ObjectLocation } from "../../protocol/objects.ts";
 import { usageText } from "../../charts/chart-scale.ts";
 import type { NodeUsage, PodUsage, ResourceAmounts } from "../../protocol/nodes.ts";
 import { objectLink } from "../route.ts";
@@ -9,12 +10,11 @@ import { Gauge } from "../ui/gauge.tsx";
 import { Loading } from "../ui/loading.tsx";
 import { StateMark } from "../ui/state-mark.tsx";
 import { useCall } from "../use-call.ts";
-import type { SectionProps } from "../explanation/explanation.tsx";
 
 const MAX_PODS = 50;
 
-export function NodeSection({ place, version }: SectionProps): JSX.Element {
-  const { output, error } = useCall("nodeUse", place, version);
+export function NodeSection({ place }: { readonly place: ObjectLocation }): JSX.Element {
+  const { output, error } = useCall("nodeUse", place);
   return (
     <Card title="Pods on this node" class="node-use" isFlush>
       {output ? <NodeAmounts use={output} /> : <Loading error={error} />}

@@ -2,12 +2,13 @@
 import { useSignal } from "@preact/signals";
 import { withAnswer } from "@sagong/insight/state";
 import type { JSX } from "preact";
+import { useEffect } from "preact/hooks";
 import type { ObjectLocation, ObjectView } from "../../protocol/objects.ts";
 import { ErrorNote } from "../error-note.tsx";
 import { LogSection } from "../logs/log-section.tsx";
 import { Loading } from "../ui/loading.tsx";
 import { unsavedEditors } from "../unsaved-text.ts";
-import { useCall } from "../use-call.ts";
+import { refreshPage, useCall } from "../use-call.ts";
 import { useData } from "../use-data.ts";
 import { UndoButton } from "../actions/undo-button.tsx";
 import { DeletionNote } from "./change-section.tsx";
@@ -39,11 +40,14 @@ export function ObjectPage({ place, typeTitle }: ObjectPageProps): JSX.Element {
   const revealsSecrets = isRevealed.value;
   const isHidden = place.type === "secrets" && !revealsSecrets;
   const { output, error } = useData<"object", LoadedObject>({
-kind: "object",
+    kind: "object",
     key: String(revealsSecrets),
     request: () => ({ place, revealsSecrets }),
-    take: (update, known) => ({ found: update ? { ...update, isHidden } : known?.found, isGone: !update }),
-});
+    take: (update, known) => ({
+      found: update ? { ...update, isHidden } : known?.found,
+      isGone: !update,
+    }),
+  });
   if (output?.found && (!output.isGone || unsavedEditors.value > 0)) {
     const reveal = (isShown: boolean): void => {
       isRevealed.value = isShown;
@@ -73,10 +77,8 @@ interface FoundPageProps extends ObjectPageProps {
 
 function FoundPage({ place, typeTitle, found, isGone, onReveal }: FoundPageProps): JSX.Element {
   const { yaml, view, isHidden } = found;
-  /** Grows with each undo on this page. */
-  const round = useSignal(0);
-  const version = `${round.value} ${yaml}`;
-  const { output, error } = useCall("why", place, version);
+  useEffect(refreshPage, [yaml]);
+  const { output, error } = useCall("why", place);
   const state = isGone ? undefined : withAnswer(view.state, output?.answer);
   return (
     <article class="page-body object-page" aria-busy={!output && error === undefined}>
@@ -86,7 +88,7 @@ function FoundPage({ place, typeTitle, found, isGone, onReveal }: FoundPageProps
           error={isGone ? `${place.name} was deleted. Copy your text before you leave.` : undefined}
         />
         <ObjectTabs
-          {...{ place, version, yaml, view, isHidden, onReveal }}
+          {...{ place, yaml, view, isHidden, onReveal }}
           hasProblem={output?.answer.isWell === false}
         >
           <ErrorNote error={error} />
@@ -94,9 +96,7 @@ function FoundPage({ place, typeTitle, found, isGone, onReveal }: FoundPageProps
             explanation={output}
             place={place}
             state={state}
-            offerUndo={(change) => (
-              <UndoButton place={change} revision={change.revision} onUndo={() => round.value++} />
-            )}
+            offerUndo={(change) => <UndoButton place={change} revision={change.revision} />}
           />
         </ObjectTabs>
       </div>

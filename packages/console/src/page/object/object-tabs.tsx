@@ -3,7 +3,7 @@ import { useSignal } from "@preact/signals";
 import { Activity, FileCode, History, LayoutList, ScrollText, SquareTerminal } from "lucide-preact";
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect } from "preact/hooks";
-import type { ObjectView } from "../../protocol/objects.ts";
+import type { ObjectLocation, ObjectView } from "../../protocol/objects.ts";
 import type { ObjectTab } from "../../protocol/pages.ts";
 import { LogSection, WITH_PODS } from "../logs/log-section.tsx";
 import { past } from "../past.ts";
@@ -12,14 +12,14 @@ import { type Tab, Tabs } from "../ui/tabs.tsx";
 import { ChangeSection } from "./change-section.tsx";
 import { EditSection } from "./edit-section.tsx";
 import { EventList } from "./event-list.tsx";
-import type { SectionProps } from "../explanation/explanation.tsx";
 import type { RevealProps } from "./reveal-button.tsx";
 import { SummaryTab } from "./summary-tab.tsx";
 import { tabLink } from "../tab-link.ts";
 import { TerminalSection } from "./terminal-section.tsx";
 import { YamlSection } from "./yaml-section.tsx";
 
-interface ObjectTabsProps extends SectionProps, RevealProps {
+interface ObjectTabsProps extends RevealProps {
+  readonly place: ObjectLocation;
   readonly yaml: string;
   readonly view: ObjectView;
   readonly hasProblem: boolean;
@@ -37,7 +37,7 @@ const TABS: readonly Tab<ObjectTab>[] = [
 ];
 
 export function ObjectTabs(props: ObjectTabsProps): JSX.Element {
-  const { place, version, yaml, isHidden, onReveal } = props;
+  const { place, yaml, isHidden, onReveal } = props;
   const hasPods = WITH_PODS.includes(place.type);
   const tabs = TABS.filter(({ id }) =>
     id === "logs" ? hasPods : id !== "terminal" || (hasPods && !past.value),
@@ -57,7 +57,6 @@ export function ObjectTabs(props: ObjectTabsProps): JSX.Element {
     edited.value = undefined;
     location.replace(tabLink(place, "yaml"));
   };
-  const section = { place, version };
   return (
     <Tabs
       label="Views of the object"
@@ -67,10 +66,10 @@ export function ObjectTabs(props: ObjectTabsProps): JSX.Element {
     >
       {current === "summary" && <SummaryTab {...props} />}
       {current === "logs" && <LogSection place={place} />}
-      {current === "changes" && <ChangeSection {...section} />}
-      {current === "events" && <EventList {...section} />}
+      {current === "changes" && <ChangeSection place={place} />}
+      {current === "events" && <EventList place={place} />}
       {current === "yaml" && edited.value === undefined && <YamlSection {...props} />}
-      {current === "terminal" && <TerminalSection {...section} />}
+      {current === "terminal" && <TerminalSection place={place} />}
       {edited.value !== undefined && (
         <div hidden={current !== "yaml"}>
           <EditSection place={place} before={edited.value} onClose={closeEditor} />

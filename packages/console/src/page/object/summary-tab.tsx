@@ -1,18 +1,18 @@
 /** The first tab of an object's page: its state, main facts, topology, charts and settings. */
 import type { ComponentChildren, JSX } from "preact";
-import type { ObjectView } from "../../protocol/objects.ts";
+import type { ObjectLocation, ObjectView } from "../../protocol/objects.ts";
 import type { ObjectSummary } from "../../protocol/summary.ts";
 import { UsageCharts } from "../charts/usage-charts.tsx";
 import { past } from "../past.ts";
 import { PortSection } from "../ports/port-section.tsx";
 import { TopologyCard } from "../topology/topology-card.tsx";
 import { Card } from "../ui/card.tsx";
-import type { SectionProps } from "../explanation/explanation.tsx";
 import { NodeSection } from "./node-section.tsx";
 import { RevealButton, type RevealProps } from "./reveal-button.tsx";
 import { SummaryCard, SummaryFacts } from "./summary-card.tsx";
 
-interface SummaryTabProps extends SectionProps, RevealProps {
+interface SummaryTabProps extends RevealProps {
+  readonly place: ObjectLocation;
   readonly view: ObjectView;
   /** Whether the explanation describes a problem. The topology then follows it directly. */
   readonly hasProblem: boolean;
@@ -21,7 +21,7 @@ interface SummaryTabProps extends SectionProps, RevealProps {
 }
 
 export function SummaryTab(props: SummaryTabProps): JSX.Element {
-  const { place, version, view, hasProblem, children } = props;
+  const { place, view, hasProblem, children } = props;
   const { summary } = view;
   const isNode = place.type === "nodes";
   const cards = summary.sections.map((section) => (
@@ -31,7 +31,7 @@ export function SummaryTab(props: SummaryTabProps): JSX.Element {
       actions={place.type === "secrets" && <RevealButton {...props} />}
     />
   ));
-  const topology = <TopologyCard place={place} version={version} />;
+  const topology = <TopologyCard place={place} />;
   const facts = (
     <Card class="key-facts">
       <SummaryFacts facts={summary.facts} isAcross />
@@ -46,7 +46,7 @@ export function SummaryTab(props: SummaryTabProps): JSX.Element {
       {!isNode && topology}
       {hasProblem && facts}
       <UsageCharts place={place} />
-      {isNode && !past.value && <NodeSection place={place} version={version} />}
+      {isNode && !past.value && <NodeSection place={place} />}
       {isNode && topology}
       <div class="summary-columns">
         <div class="summary">{cards.filter((card, index) => !isData(card, index))}</div>

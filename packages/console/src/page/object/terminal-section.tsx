@@ -1,15 +1,15 @@
 /** Opens shells in the containers of an object's pods. */
 import { SquareTerminal } from "lucide-preact";
 import type { JSX } from "preact";
+import type { ObjectLocation } from "../../protocol/objects.ts";
 import { openShell } from "../terminal/open-shells.ts";
 import { Button } from "../ui/button.tsx";
 import { EmptyState } from "../ui/empty-state.tsx";
 import { Loading } from "../ui/loading.tsx";
 import { useCall } from "../use-call.ts";
-import type { SectionProps } from "../explanation/explanation.tsx";
 
-export function TerminalSection({ place, version }: SectionProps): JSX.Element {
-  const { output, error } = useCall("containers", place, version);
+export function TerminalSection({ place }: { readonly place: ObjectLocation }): JSX.Element {
+  const { output, error } = useCall("containers", place);
   if (!output) return <Loading error={error} />;
   if (output.length === 0) {
     return (

@@ -18,12 +18,7 @@ const SHOWN_INCIDENTS = 6;
 const SHOWN_AFFECTED = 6;
 const LOG_LINES = 3;
 
-interface IncidentsProps {
-  readonly status: ClusterStatus;
-  readonly onUndo: () => void;
-}
-
-export function Incidents({ status, onUndo }: IncidentsProps): JSX.Element {
+export function Incidents({ status }: { readonly status: ClusterStatus }): JSX.Element {
   const { incidents, progressing, doubts = [] } = status;
   const limit = useSignal(SHOWN_INCIDENTS);
   const hidden = incidents.length - limit.value;
@@ -32,7 +27,7 @@ export function Incidents({ status, onUndo }: IncidentsProps): JSX.Element {
       {incidents.length > 0 && (
         <section class="incidents" aria-label="Incidents">
           {incidents.slice(0, limit.value).map((incident) => (
-            <IncidentCard key={keyOf(incident)} incident={incident} onUndo={onUndo} />
+            <IncidentCard key={keyOf(incident)} incident={incident} />
           ))}
         </section>
       )}
@@ -74,11 +69,7 @@ function keyOf({ cause, affected: [first = cause] }: Incident): string {
   return `${first.subject?.namespace} ${first.about} ${cause.field}`;
 }
 
-interface IncidentCardProps extends Pick<IncidentsProps, "onUndo"> {
-  readonly incident: Incident;
-}
-
-function IncidentCard({ incident, onUndo }: IncidentCardProps): JSX.Element {
+function IncidentCard({ incident }: { readonly incident: Incident }): JSX.Element {
   const { cause, details, affected, change, help } = incident;
   const [owner] = affected;
   const main = owner && cause.subject?.type === "pods" ? owner : cause;
@@ -113,9 +104,7 @@ function IncidentCard({ incident, onUndo }: IncidentCardProps): JSX.Element {
             {change.isGuess && "A guess: "}
             {change === cause ? "You can take this back." : <Sentence answer={change} />}
           </p>
-          {undo && (
-            <UndoButton key={undo.revision} place={undo} revision={undo.revision} onUndo={onUndo} />
-          )}
+          {undo && <UndoButton key={undo.revision} place={undo} revision={undo.revision} />}
         </div>
       )}
       {advice !== undefined && (!undo || lines.length === 0) && (

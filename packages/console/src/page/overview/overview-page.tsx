@@ -1,5 +1,4 @@
 /** The start page: the state in one line, each incident with its cause, the apps, and the latest changes. */
-import { useSignal } from "@preact/signals";
 import { formatCount } from "@sagong/base";
 import type { ClusterStatus } from "@sagong/insight/status";
 import { LayoutDashboard } from "lucide-preact";
@@ -25,8 +24,7 @@ interface OverviewProps {
 
 export function OverviewPage({ namespace }: OverviewProps): JSX.Element {
   const isNow = !past.value;
-  const undos = useSignal(0);
-  const { output: status, error } = useCall("status", { namespace }, undos.value);
+  const { output: status, error } = useCall("status", { namespace });
   // The history costs the server a dozen requests, which would delay the incidents.
   const showsHistory = isNow && (status !== undefined || error !== undefined);
   return (
@@ -41,7 +39,7 @@ export function OverviewPage({ namespace }: OverviewProps): JSX.Element {
       <div class="page-content">
         {isNow && <StoreProblems />}
         {!status && <Loading lines={4} error={error} />}
-        {status && <Incidents status={status} onUndo={() => undos.value++} />}
+        {status && <Incidents status={status} />}
         {isNow && namespace === undefined && <MachineUsage />}
         <div class="overview-columns">
           <div>

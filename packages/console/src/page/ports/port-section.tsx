@@ -11,7 +11,7 @@ import { WITH_PODS } from "../logs/log-section.tsx";
 import { call } from "../session.ts";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { useCall } from "../use-call.ts";
+import { refreshPage, useCall } from "../use-call.ts";
 import { useWork } from "../use-work.ts";
 
 export function PortSection({ place }: { readonly place: ObjectLocation }): JSX.Element | null {
@@ -19,9 +19,7 @@ export function PortSection({ place }: { readonly place: ObjectLocation }): JSX.
 }
 
 function Ports({ place }: { readonly place: ObjectLocation }): JSX.Element {
-  /** Incremented whenever a port is opened or closed. */
-  const version = useSignal(0);
-  const { output = [], error } = useCall("ports", place, version.value);
+  const { output = [], error } = useCall("ports", place);
   const { isBusy, error: failure, run } = useWork();
   const typed = useSignal("");
   const open = (port: number): void => {
@@ -29,13 +27,13 @@ function Ports({ place }: { readonly place: ObjectLocation }): JSX.Element {
     run(async () => {
       const { address } = await call("forwardPort", { ...place, port });
       window.open(address, "_blank", "noopener,noreferrer");
-      version.value++;
+      refreshPage();
     });
   };
   const close = (port: number): void =>
     run(async () => {
       await call("closePort", { ...place, port });
-      version.value++;
+      refreshPage();
     });
   return (
     <Card title="Ports" class="ports">

@@ -1,7 +1,6 @@
 /** The latest changes in a range of the store, as they happen. */
 import { formatCount } from "@sagong/base";
 import type { JSX } from "preact";
-import { useEffect } from "preact/hooks";
 import type { KeyRange } from "../../protocol/store.ts";
 import { STORE, tableLink } from "../route.ts";
 import { Loading } from "../ui/loading.tsx";
@@ -9,14 +8,8 @@ import { pageAge } from "../use-data.ts";
 import { sizeText } from "./size-text.ts";
 import { useKeyChanges } from "./use-key-changes.ts";
 
-interface FollowedChangesProps {
-  readonly range: KeyRange;
-  readonly onChange: () => void;
-}
-
-export function FollowedChanges({ range, onChange }: FollowedChangesProps): JSX.Element {
+export function FollowedChanges({ range }: { readonly range: KeyRange }): JSX.Element {
   const { output, error } = useKeyChanges(range);
-  useEffect(onChange, [output?.revision]);
   if (!output) return <Loading lines={1} error={error} />;
   const { events, count, hasGap } = output;
   return (

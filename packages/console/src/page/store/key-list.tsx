@@ -2,7 +2,6 @@
  * Lists the keys in a range, grouped into folders and pages. On request, follows changes to the
  * range.
  */
-import { useSignal } from "@preact/signals";
 import { Folder, KeyRound, Radio, Search, SearchX } from "lucide-preact";
 import type { JSX } from "preact";
 import type { KeyPage, KeyRow } from "../../protocol/store.ts";
@@ -20,9 +19,7 @@ import { keyPath } from "./key-path.ts";
 export function KeyList({ settings }: Pick<Route, "settings">): JSX.Element {
   const { from = "", to, next, follow } = settings;
   const isFollowed = follow !== undefined;
-  /** Incremented for each change in the watched range. */
-  const version = useSignal(0);
-  const { output, error } = useCall("storeKeys", { from, to, next }, version.value);
+  const { output, error } = useCall("storeKeys", { from, to, next });
   const followButton = (
     <Button
       isSmall
@@ -54,13 +51,7 @@ export function KeyList({ settings }: Pick<Route, "settings">): JSX.Element {
           onInput={({ currentTarget }) => changeSettings({ to: currentTarget.value, next: "" })}
         />
       </div>
-      {isFollowed && (
-        <FollowedChanges
-          key={JSON.stringify([from, to])}
-          range={{ from, to }}
-          onChange={() => void version.value++}
-        />
-      )}
+      {isFollowed && <FollowedChanges key={JSON.stringify([from, to])} range={{ from, to }} />}
       {to === undefined && from !== "" && <Breadcrumbs label="Folders" crumbs={keyPath(from)} />}
       {!output && <Loading error={error} />}
       {output && <Rows page={output} settings={settings} />}

@@ -23,10 +23,10 @@ import { sizeText } from "./size-text.ts";
 import { useKeyChanges } from "./use-key-changes.ts";
 
 export function KeyPage({ name }: { readonly name: string }): JSX.Element {
-  const changes = useKeyChanges({ from: name, to: `${name}\\x00` });
+  useKeyChanges({ from: name, to: `${name}\\x00` });
   const isRevealed = useSignal(false);
   const input = { key: name, revealsSecrets: isRevealed.value };
-  const { output, error } = useCall("storeValue", input, changes.output?.revision);
+  const { output, error } = useCall("storeValue", input);
   // A deleted key stays for as long as its editor has typed text.
   const shown = useRef<StoredValue | undefined>(undefined);
   if (output?.value || unsavedEditors.value === 0) shown.current = output?.value;

@@ -102,10 +102,10 @@ class ShellConnection {
     this.#inputs = [];
     this.#position = undefined;
     return openSubscription("terminal", {
-request: () => ({ place, container, resumed: this.#position }),
-take: (update) => this.#take(update, place),
-fail: (reason) => this.#end(reason, place),
-});
+      request: () => ({ place, container, resumed: this.#position }),
+      take: (update) => this.#take(update, place),
+      fail: (reason) => this.#end(reason, place),
+    });
   }
 
   #addInput(text: string): void {

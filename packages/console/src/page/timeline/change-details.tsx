@@ -1,5 +1,4 @@
 /** Details of one change: the changed fields, the outcome of its rollout, and how to undo it. */
-import { useSignal } from "@preact/signals";
 import { History, Undo2 } from "lucide-preact";
 import type { JSX } from "preact";
 import type { ObjectLocation } from "../../protocol/objects.ts";
@@ -9,20 +8,20 @@ import { ErrorNote } from "../error-note.tsx";
 import { hasHistory } from "../frame-data.ts";
 import { goToTime } from "../past.ts";
 import { Button } from "../ui/button.tsx";
+import { useWork } from "../use-work.ts";
 import { UndoButton } from "../actions/undo-button.tsx";
 import type { IncidentStart } from "../../timeline/latest-incident.ts";
 
 interface ChangeDetailsProps {
   readonly place: ObjectLocation;
   readonly change: ChangeMark;
-  readonly onUndo: () => void;
   readonly onUndoSince?: ((start: IncidentStart) => void) | undefined;
 }
 
 export function ChangeDetails(props: ChangeDetailsProps): JSX.Element {
-  const { place, change, onUndo, onUndoSince } = props;
+  const { place, change, onUndoSince } = props;
   const { revision, atMs, user, fields, rollout } = change;
-  const error = useSignal<unknown>(undefined);
+  const { error, run } = useWork();
   return (
     <div>
       <ul class="field-changes mono">
@@ -33,26 +32,18 @@ export function ChangeDetails(props: ChangeDetailsProps): JSX.Element {
       {rollout && <p class="dim">{rolloutText(rollout, atMs)}</p>}
       {hasHistory.value && (
         <div class="button-row">
-          <UndoButton place={place} revision={revision} onUndo={onUndo} />
+          <UndoButton place={place} revision={revision} />
           {onUndoSince && Number.isFinite(atMs) && (
             <Button isSmall icon={Undo2} onClick={() => onUndoSince({ sinceMs: atMs, by: user })}>
               Undo everything from here…
             </Button>
           )}
-          <Button
-            isSmall
-            icon={History}
-            onClick={() => {
-              goToTime(atMs - 1).catch((reason: unknown) => {
-                error.value = reason;
-              });
-            }}
-          >
+          <Button isSmall icon={History} onClick={() => run(() => goToTime(atMs - 1))}>
             Show the cluster before it
           </Button>
         </div>
       )}
-      <ErrorNote error={error.value} />
+      <ErrorNote error={error} />
     </div>
   );
 }

@@ -18,7 +18,6 @@ const TICK_PX = 64;
 const MINUTE_MS = 60_000;
 
 interface RowActions {
-  readonly onUndo: () => void;
   readonly onUndoSince: ((start: IncidentStart) => void) | undefined;
 }
 

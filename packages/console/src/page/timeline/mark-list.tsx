@@ -23,7 +23,6 @@ interface MarkListProps {
   readonly marks: readonly TimelineMark[];
   /** Number of changes that are expanded at first. Default: a single change is. */
   readonly expanded?: number;
-  readonly onUndo: () => void;
   /** Offers to undo everything since a change. */
   readonly onUndoSince?: ((start: IncidentStart) => void) | undefined;
 }

@@ -1,5 +1,4 @@
 /** The health of each workload over time, with changes, rollouts, warnings and restarts. */
-import { useSignal } from "@preact/signals";
 import { ChartGantt, Undo2 } from "lucide-preact";
 import type { JSX } from "preact";
 import type { Timeline } from "../../protocol/timeline.ts";
@@ -31,16 +30,13 @@ const MAX_HOURS = 24;
 
 export function TimelinePage({ settings }: Pick<Route, "settings">): JSX.Element {
   const { namespace, hours = "" } = settings;
-  const undos = useSignal(0);
   const query = { namespace, hours: Number(hours) || MAX_HOURS };
-  const { output: timeline, error } = useCall("timeline", query, undos.value);
-  const refresh = (): void => void undos.value++;
+  const { output: timeline, error } = useCall("timeline", query);
   const zoomed = timeline && zoomedView(timeline, settings);
   const view = timeline && (zoomed ?? (hours === "" ? fitToData(timeline) : timeline));
   const suggested = timeline && latestIncident(timeline.rows, timeline.users);
   const undoSince = (start: IncidentStart | undefined): void => {
-    if (start && timeline)
-      showDialog(<UndoSinceDialog {...{ start, namespace, timeline }} onUndo={refresh} />);
+    if (start && timeline) showDialog(<UndoSinceDialog {...{ start, namespace, timeline }} />);
   };
   return (
     <section
@@ -63,7 +59,6 @@ export function TimelinePage({ settings }: Pick<Route, "settings">): JSX.Element
           <Chart
             {...{ timeline, view, namespace }}
             isZoomed={zoomed !== undefined}
-            onUndo={refresh}
             onUndoSince={past.value ? undefined : undoSince}
           />
         )}
@@ -95,7 +90,6 @@ interface ChartProps {
   readonly view: TimeView;
   readonly namespace: string | undefined;
   readonly isZoomed: boolean;
-  readonly onUndo: () => void;
   readonly onUndoSince: ((start: IncidentStart) => void) | undefined;
 }
 

@@ -12,7 +12,6 @@ interface UndoSinceDialogProps {
   /** Default: the whole cluster. */
   readonly namespace: string | undefined;
   readonly timeline: Timeline;
-  readonly onUndo: () => void;
 }
 
 /** The console's format for a local time. */
@@ -20,7 +19,7 @@ const TIME = /^\d{4}-\d\d-\d\d \d\d:\d\d(?::\d\d)?$/;
 const BAD_TIME = "Since: expected a time such as 2026-01-31 14:00:00";
 
 export function UndoSinceDialog(props: UndoSinceDialogProps): JSX.Element {
-  const { namespace, timeline, onUndo } = props;
+  const { namespace, timeline } = props;
   const { rows, users } = timeline;
   const start = useSignal(props.start);
   const typed = useSignal<string | undefined>(undefined);
@@ -39,7 +38,6 @@ export function UndoSinceDialog(props: UndoSinceDialogProps): JSX.Element {
       intent={
         isComplete ? { kind: "undoSince", sinceMs, by: by || undefined, namespace } : undefined
       }
-      onDone={onUndo}
     >
       <div class="incident-fields">
         <label>

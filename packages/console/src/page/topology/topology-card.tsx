@@ -3,10 +3,10 @@ import { useSignal } from "@preact/signals";
 import { List, Workflow } from "lucide-preact";
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
+import type { ObjectLocation } from "../../protocol/objects.ts";
 import type { Topology } from "../../protocol/topology.ts";
 import { type TopologyBranch, topologyTree } from "../../topology/topology-tree.ts";
 import { ErrorNote } from "../error-note.tsx";
-import type { SectionProps } from "../explanation/explanation.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Loading } from "../ui/loading.tsx";
@@ -18,8 +18,8 @@ import { Box } from "./box.tsx";
 const NARROW = "(max-width: 800px)";
 
 /** Omitted for an object that is related to no other. */
-export function TopologyCard({ place, version }: SectionProps): JSX.Element | null {
-  const { output, error } = useCall("topology", place, version);
+export function TopologyCard({ place }: { readonly place: ObjectLocation }): JSX.Element | null {
+  const { output, error } = useCall("topology", place);
   const isList = useSignal(matchMedia(NARROW).matches);
   useEffect(() => {
     const narrow = matchMedia(NARROW);

@@ -13,7 +13,8 @@ const PAUSE_MS = 200;
 const MAX_EVENTS = 100;
 
 export async function followKeys(
-  { range, after }: Requests["keys"], part: Part<"keys">
+  { range, after }: Requests["keys"],
+  part: Part<"keys">,
 ): Promise<void> {
   const { cluster, send, signal } = part;
   const bytes = rangeBytes(range);

@@ -92,9 +92,12 @@ export async function followLogs({ place, after }: LogsRequest, part: Part<"logs
 }
 
 /** Collects lines, and sends them to the page in batches. */
-function createLineQueue(
-  { cluster, send, signal, fail }: Part<"logs">,
-): Pick<LogReader, "add"> & { readonly flush: () => Promise<void> } {
+function createLineQueue({
+  cluster,
+  send,
+  signal,
+  fail,
+}: Part<"logs">): Pick<LogReader, "add"> & { readonly flush: () => Promise<void> } {
   const waiting: LogLine[] = [];
   /** Resolves when the page has taken the waiting lines. */
   let sent: Promise<void> | undefined;
