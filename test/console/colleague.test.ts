@@ -4,11 +4,12 @@
  */
 import { readFileSync } from "node:fs";
 import type { KubeObject } from "@sagong/api";
-import { ApiCalls, discover, type ResourceMap } from "@sagong/client/objects";
+import { ApiCalls, discover, type ObjectSession, type ResourceMap } from "@sagong/client/objects";
 import { loadKubeconfig, RestConnection } from "@sagong/client/rest";
 import { INTENT_KINDS } from "@sagong/console";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { withPrecondition } from "../../packages/console/src/server/actions/guard-writes.ts";
 import { LocalCluster } from "../support/local-cluster.ts";
 import { findTool } from "../support/tools.ts";
 import { type Case, CASES, type Scene } from "./support/colleague-cases.ts";
@@ -137,6 +138,29 @@ describe.skipIf(!findTool("chromium"))("a colleague between preview and confirma
       if (isRefused) await dialog.getByRole("alert").first().waitFor();
     },
   );
+
+  it("refuses a write after a change that comes too late for the second plan", async () => {
+    const { ann, bob } = sceneOf("default");
+    await ann("create deployment late --image=none --replicas=0");
+    const [resource, key] = [resources.find("deployments"), { namespace: "default", name: "late" }];
+    const plan = async (): Promise<ApiCalls> => {
+      const target = { resource, key, current: await calls.get(resource, key) };
+      return withPrecondition({ calls } as ObjectSession, target).calls;
+    };
+    const scale = {
+      type: "merge",
+      subresource: "scale",
+      patch: { spec: { replicas: 0 } },
+    } as const;
+    const stale = await plan();
+    await bob("label deployment/late colleague=bob");
+    await expect(stale.patch(resource, key, scale)).rejects.toThrow("changed it since the preview");
+    await expect(stale.delete(resource, key, {})).rejects.toThrow("changed it since the preview");
+    const fresh = await plan();
+    await bob('patch deployment/late --subresource=status -p {"status":{"collisionCount":7}}');
+    await fresh.delete(resource, key, {});
+    expect(await ann("get deployments -o name")).toBe("");
+  });
 });
 
 /** Items with a name are known by it, and other items by their position. */
@@ -163,6 +187,7 @@ function isShown(
   const uid = `${name} .metadata.uid`;
   if (before.has(uid) !== after.has(uid))
     return new RegExp(`${after.has(uid) ? "Create" : "Delete"}\\s+\\S+/${name}\\b`).test(shown);
+  if (shown.includes(`secret/${name}`)) return shown.includes(`${path.slice(1)}: changed`);
   const parts = [name, path.split(".").at(-1), before.get(field), after.get(field)];
   return parts.every((part = "") => shown.includes(part));
 }

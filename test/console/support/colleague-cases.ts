@@ -121,14 +121,19 @@ const create =
 const setKey = (key: string, value: string): string =>
   `patch configmap/settings -p {"data":{"${key}":"${value}"}}`;
 
+const undoOfAnn = (page: Page): Promise<void> =>
+  page
+    .locator("details", { hasText: "changed by ann" })
+    .getByRole("button", { name: "Undo…" })
+    .click();
+
 /** Undoes Ann's change of the key `a`. `early` is a colleague's change before the preview. */
 const undo = (early?: string) => async (scene: Scene) => {
   const { name, page, visit, ann } = scene;
   await ann(setKey("a", "bad"));
   if (early) await scene.early(early);
   await visit(`configmaps/${name}/settings?tab=changes`);
-  const change = page.locator("details").filter({ hasText: "changed by ann" });
-  await change.getByRole("button", { name: "Undo…" }).click();
+  await undoOfAnn(page);
 };
 
 const undoSince = async ({ name, page, visit, ann, early }: Scene): Promise<void> => {
@@ -217,6 +222,18 @@ export const CASES: readonly Case[] = [
     open: undo(setKey("b", "early")),
     meddle: by(setKey("c", "late")),
     result: [/data.a=old-a/, /data.b=early/, /data.c=late/],
+  },
+  {
+    kind: "undo",
+    title: "another value of a secret",
+    objects: () => [object("v1 Secret", "login", { data: { a: "b2xk" } })],
+    open: async ({ name, page, visit, ann }) => {
+      await ann('patch secret/login -p {"stringData":{"a":"bad"}}');
+      await visit(`secrets/${name}/login?tab=changes`);
+      await undoOfAnn(page);
+    },
+    meddle: by('patch secret/login -p {"stringData":{"b":"bob"}}'),
+    result: [/data.a=b2xk/],
   },
   {
     kind: "undo",

@@ -15,7 +15,7 @@ export { drain } from "./drain.ts";
 export { type MemoryCluster, openMemoryCluster } from "./memory-cluster.ts";
 export type { NodeOutcome } from "./outcome/node-outcome.ts";
 export type { PlacedPod, WorkloadOutcome } from "./outcome/workload-outcome.ts";
-export { planManifest, type PlannedChange, type PlannedObject } from "./plan-manifest.ts";
+export type { PlannedObject } from "./plan-manifest.ts";
 export { planManifests } from "./plan-manifests.ts";
 export {
   type Change,

@@ -20,12 +20,12 @@ export interface PlannedObject {
   readonly outcome: "created" | "configured" | "unchanged";
   /** Empty for a new object. */
   readonly changes: readonly FieldChange[];
+  /** Set if the object is deleted and created again, because it cannot be changed. */
+  readonly isRecreated?: true;
 }
 
 export interface PlannedChange extends PlannedObject {
   readonly change: Change;
-  /** Whether the object is deleted and created again, because it cannot be changed. */
-  readonly isRecreated: boolean;
 }
 
 export interface PlanContext {
@@ -65,7 +65,7 @@ export async function planManifest(
     outcome: live ? (changes.length > 0 ? "configured" : "unchanged") : "created",
     changes,
     change: (isRecreated ? recreate : put)(resource, object),
-    isRecreated,
+    ...(isRecreated && { isRecreated }),
   };
 }
 

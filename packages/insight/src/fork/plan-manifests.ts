@@ -43,7 +43,7 @@ export async function planManifests(
   }
   const changed = planned.filter(({ outcome }) => outcome !== "unchanged");
   return {
-    objects: planned.map(({ about, outcome, changes }) => ({ about, outcome, changes })),
+    objects: planned.map(({ change: _change, ...one }) => one),
     errors,
     predict: async () =>
       predictChange(

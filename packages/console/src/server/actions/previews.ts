@@ -15,10 +15,10 @@ import type { Intent, Preview } from "../../protocol/actions.ts";
 import type { ClusterAccess } from "../cluster-access.ts";
 import { withDryRuns, withPrecondition } from "./guard-writes.ts";
 import { orFault, type Plan, type PlannedStep, type Planning } from "./plan.ts";
+import { planCreation } from "./plan-creation.ts";
 import { planDrain } from "./plan-drain.ts";
 import { planEdit } from "./plan-edit.ts";
 import { planKeyChange } from "./plan-key-change.ts";
-import { planManifests } from "./plan-manifests.ts";
 import { planObjectAction } from "./plan-object-action.ts";
 import { planChangeUndo, planIncidentUndo } from "./plan-undo.ts";
 
@@ -40,7 +40,7 @@ const PLANNERS: { readonly [K in Intent["kind"]]: Planner<K> } = {
   force: planObjectAction,
   drain: planDrain,
   edit: planEdit,
-  create: planManifests,
+  create: planCreation,
   undo: planChangeUndo,
   undoSince: planIncidentUndo,
   putKey: planKeyChange,
