@@ -2,7 +2,7 @@
  * For every action of the console, a colleague changes something between the preview and the
  * confirmation. The colleague's change must stand, and no field may change that was not shown.
  */
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import type { KubeObject } from "@sagong/api";
 import { ApiCalls, discover, type ObjectSession, type ResourceMap } from "@sagong/client/objects";
 import { loadKubeconfig, RestConnection } from "@sagong/client/rest";
@@ -138,6 +138,21 @@ describe.skipIf(!findTool("chromium"))("a colleague between preview and confirma
       if (isRefused) await dialog.getByRole("alert").first().waitFor();
     },
   );
+
+  it("lets sagong edit keep a colleague's other field, and refuse the same one", async () => {
+    const { ann } = sceneOf("default");
+    await ann("create configmap typed --from-literal=a=old");
+    const script = `${cluster.dataDir}/editor.sh`;
+    const edit = (theirs: string, mine: string) => {
+      const patch = `${findTool("kubectl")} patch configmap/typed -p '{"data":{${theirs}}}'`;
+      writeFileSync(script, `${patch}; sed -i 's/^  a: .*/  a: ${mine}/' "$1"`);
+      const env = { KUBE_EDITOR: `sh ${script}`, TMPDIR: cluster.dataDir };
+      return cluster.sagong(["edit", "configmap/typed"], { env });
+    };
+    expect((await edit('"b":"bob"', "first")).code).toBe(0);
+    expect((await edit('"a":"bob"', "second")).stderr).toContain("no valid changes were saved");
+    expect(await ann("get configmap/typed -o jsonpath={.data}")).toBe('{"a":"bob","b":"bob"}');
+  });
 
   it("refuses a write after a change that comes too late for the second plan", async () => {
     const { ann, bob } = sceneOf("default");

@@ -81,6 +81,7 @@ describe.skipIf(findTool("chromium") === undefined)("the console's YAML editor",
     await kubectl(["apply", "-f", "-"], JSON.stringify(WEB));
     console = await openConsole(cluster.kubeconfig);
     page = await (await browser.newContext()).newPage();
+    page.on("dialog", (question) => void question.accept()); // Tests leave typed text behind.
     await page.goto(console.address);
     await page.getByText(/^kubernetes-admin at/).waitFor();
     editor = page.getByRole("textbox", { name: "YAML of the object" });

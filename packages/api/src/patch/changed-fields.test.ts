@@ -20,3 +20,11 @@ it("changedFields() reports a list without names as one change", () => {
     { field: "args", before: ["a"], after: ["a", "b"] },
   ]);
 });
+
+it("changedFields() reports a new order of named items, but not an inserted item as one", () => {
+  const env = (...names: string[]) => ({ env: names.map((name) => ({ name })) });
+  expect(changedFields(env("a", "b"), env("b", "a"))).toEqual([
+    { field: "env (order)", before: ["a", "b"], after: ["b", "a"] },
+  ]);
+  expect(changedFields(env("a", "b"), env("a", "c", "b"))).toHaveLength(1);
+});
