@@ -36,6 +36,10 @@ const ANSWERS: Readonly<Record<string, (comparison: Comparison) => boolean>> = {
     minor < 7 && ours.code === theirs.code && ours.out === "" && theirs.out.startsWith("NAME:"),
   "etcdctl 3.4 prints healthy endpoints to standard error": ({ step, ours, theirs, minor }) =>
     minor < 7 && ours.code === theirs.code && step.name === "endpoint health" && theirs.out === "",
+  "a refused renewal is an error": ({ step, ours, theirs }) =>
+    step.name === "lease keep-alive" &&
+    theirs.code === 0 &&
+    /user name is empty|permission denied/.test(ours.err),
   "--count-only works with each format": ({ ours, theirs }) =>
     ours.code === 0 && theirs.err.includes("--count-only is only for"),
   "--stream reads at once what the store cannot stream": ({ ours, theirs }) =>
