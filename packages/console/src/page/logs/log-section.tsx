@@ -48,7 +48,8 @@ function Logs({ place }: { readonly place: ObjectLocation }): JSX.Element {
   const shown = useRef<readonly LogLine[]>([]);
   if (isAtEnd.value) shown.current = output?.lines ?? [];
   const lines = shown.current;
-  const hasContainers = lines.some(({ container }) => container !== lines[0]?.container);
+  const several = useRef(false);
+  several.current ||= lines.some(({ container }) => container !== lines[0]?.container);
   const end = output?.end;
   const word = search.value.toLowerCase();
   const found = word === "" ? lines : lines.filter(({ text }) => text.toLowerCase().includes(word));
@@ -86,7 +87,7 @@ function Logs({ place }: { readonly place: ObjectLocation }): JSX.Element {
           Lines are missing: {reason}.
         </p>
       ))}
-      <LogLines lines={found} {...{ place, hasContainers, word, isAtEnd }}>
+      <LogLines lines={found} hasContainers={several.current} {...{ place, word, isAtEnd }}>
         <EmptyState icon={ScrollText} title={word === "" ? "No lines" : "No line has this text"}>
           {isLive ? "New lines appear here as the containers write them." : undefined}
         </EmptyState>
