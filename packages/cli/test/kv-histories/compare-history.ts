@@ -60,9 +60,12 @@ export class HistoryComparer implements AsyncDisposable {
       const stored = await this.#onBoth((twin) => twin.read());
       const isStoredAlike = isDeepStrictEqual(...stored);
       const hasWritten = !isDeepStrictEqual(before, stored[0]);
-      [before] = stored;
+      // A read revokes the new lease, so the next one differs from it.
+      before = step.name === "lease grant" ? await this.#ours.read() : stored[0];
       this.#count(`${step.name}: exit code ${theirs.code}`);
-      if (ours.code === theirs.code && ours.out === theirs.out && isStoredAlike) continue;
+      const isAlike = ours.code === theirs.code && ours.out === theirs.out && isStoredAlike;
+      // Both refuse a table, but etcdctl does so after it has written.
+      if (isAlike && !(step.name === "user passwd" && step.format === "table")) continue;
       const kept = findKeptDifference({
         step,
         ours,
@@ -74,7 +77,8 @@ export class HistoryComparer implements AsyncDisposable {
       if (kept === undefined)
         return { seed, step, ours, theirs, ...(isStoredAlike ? {} : { stored }) };
       this.#count(`on purpose: ${kept}`);
-      if (!isStoredAlike) return undefined;
+      // etcdctl may have changed a password, which no read shows.
+      if (!isStoredAlike || step.name === "user passwd") return undefined;
     }
     if (history.users === "none") return undefined;
     const logins = await this.#onBoth((twin) => twin.tryPasswords());

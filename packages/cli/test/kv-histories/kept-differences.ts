@@ -40,6 +40,8 @@ const ANSWERS: Readonly<Record<string, (comparison: Comparison) => boolean>> = {
     step.name === "lease keep-alive" &&
     theirs.code === 0 &&
     /user name is empty|permission denied/.test(ours.err),
+  "txn -i asks for the parts before the login": ({ ours, theirs }) =>
+    ours.code === 2 && theirs.code === 2 && ours.out.startsWith("compares:") && theirs.out === "",
   "--count-only works with each format": ({ ours, theirs }) =>
     ours.code === 0 && theirs.err.includes("--count-only is only for"),
   "--stream reads at once what the store cannot stream": ({ ours, theirs }) =>
