@@ -76,6 +76,6 @@ describe.skipIf(!hasMachines() || !ALL.every((one) => pathOf(one)))("without roo
     const restart = "sagong stop; sagong start --detach";
     const after = await type(`${restart}; sagong get pods; sagong status; sagong why`);
     expect(after).not.toMatch(/Error|crash|incident/i);
-    expect(await type(blockOf("README.md", "kill -9"))).toContain("successfully rolled out");
+    expect(await type(blockOf("README.md", "rollout status"))).toContain("successfully rolled out");
   });
 });

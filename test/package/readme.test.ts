@@ -47,18 +47,28 @@ describe.skipIf(!findTool("script") || !findTool("zsh"))("in an interactive shel
   });
   afterAll(() => rmSync(home, { recursive: true, force: true }));
 
-  it.each(SHELLS)("%s: the README survives a killed leader", async (name) => {
+  it.each(SHELLS)("%s: the README shows what its commands print", async (name) => {
     const [first, second] = openTerminals(name, SYSTEM_PATH);
-    const [start, killLeader = "", ...others] = readBlocks("README.md");
-    expect(others).toEqual([]);
+    const [start, ...others] = readBlocks("README.md");
+    expect(others).toHaveLength(1);
 
     const summary = await first.start(`${start} -- ${START_FLAGS}`, READY);
     const [hint = ""] = /\S+ get namespaces/.exec(summary) ?? [];
     expect(await second.type(hint)).toContain("kube-system");
 
-    expect(await second.type(killLeader)).toContain('deployment "hello" successfully rolled out');
-    await second.waitFor(/PUT\ngreeting\nhello\n[^]*greeting\nagain\n/);
-    await expectKilledLeader(first, second);
+    const page = readFileSync(join(clone, "README.md"), "utf8");
+    const [, transcript = ""] = /^```console\n([^]*?)^```/m.exec(page) ?? [];
+    let isJobNew = false;
+    for (const step of transcript.split(/^\$ /m).slice(1)) {
+      const [command = "", ...shown] = step.trimEnd().split("\n");
+      const attempt = async () => {
+        const output = await second.type(command);
+        for (const line of shown) expect(output).toContain(`${line}\n`);
+      };
+      // A background job prints nothing when it is ready, and the test types faster than a reader.
+      await (isJobNew ? retryUntil(command, WAIT_MS, attempt, POLL_MS) : attempt());
+      isJobNew = command.endsWith("&");
+    }
   });
 
   it.each(SHELLS)("%s: the tour does what it says", async (name) => {
