@@ -97,7 +97,9 @@ it.skipIf(!etcd)("reads the store's settings as etcd does", { timeout: LIMIT_MS 
   for (const layout of layouts) {
     writeFileSync(path, layout.text);
     const { stderr } = await run(etcd!, ["--config-file", path], { cwd: dir });
-    const theirs = /clusterState \\"(.*)\\"/.exec(stderr)?.[1] ?? REFUSED;
+    // etcd 3.4 logs plain text, and later versions log JSON.
+    const logged = stderr.startsWith("{") ? stderr : JSON.stringify(stderr);
+    const theirs = /clusterState \\"(.*)\\"/.exec(logged)?.[1] ?? REFUSED;
     const loaded = await loadStoreSettings(["--config-file", path], {});
     const ours = /invalid value \\"(.*)\\" for/.exec(JSON.stringify(loaded))?.[1] ?? REFUSED;
     readings.push({ ...layout, theirs, ours });

@@ -85,6 +85,7 @@ function findYamlProblem(document: Document, text: string): YamlProblem | undefi
 
 const HELP: readonly (readonly [message: RegExp, help: string])[] = [
   [/^Tabs are not allowed/, ": write spaces"],
+  [/sufficiently indented/, ": indent each line inside the brackets deeper than its key"],
   [/^Missing closing .quote/, ": close the text, and indent its further lines deeper than its key"],
 ];
 

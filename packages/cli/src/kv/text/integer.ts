@@ -9,11 +9,11 @@ export type ParsedInteger =
   | { readonly kind: "value"; readonly value: bigint }
   | { readonly kind: "error"; readonly error: string };
 
-const DIGITS = {
+const DIGITS: Readonly<Record<0 | 10 | 16, RegExp>> = {
   0: /^([+-]?)(0x(?:_?[\da-f])+|0b(?:_?[01])+|0o?(?:_?[0-7])+|0|[1-9](?:_?\d)*)$/i,
   10: /^([+-]?)(\d+)$/,
   16: /^([+-]?)([\da-f]+)$/i,
-} as const;
+};
 
 /**
  * Parses a signed 64-bit number in the given base. The base 0 means a literal of Go, such as 0x1f,
