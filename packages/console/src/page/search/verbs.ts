@@ -4,7 +4,8 @@ import type { ObjectLocation } from "../../protocol/objects.ts";
 import { actionsOf } from "../actions/actions.ts";
 import { startAction } from "../actions/start-action.tsx";
 import { types } from "../frame-data.ts";
-import { type ObjectTab, tabLink } from "../tab-link.ts";
+import type { ObjectTab } from "../../protocol/pages.ts";
+import { tabLink } from "../tab-link.ts";
 import { past } from "../past.ts";
 
 export interface Verb {
