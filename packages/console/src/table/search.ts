@@ -17,7 +17,7 @@ export interface Search {
 }
 
 /** Spaces separate words, except around the operators and in the lists of a selector. */
-const WORDS = /(?:\s*(?:[!=]?=|,)\s*|\s+(?:not)?in\s*\([^)]*\)?|\S)+/g;
+const WORD_BREAK = /(?<![\s=,(])\s+(?![\s=,()]|!=|(?:not)?in\s*\()/;
 const SELECTOR = /^!|=|\sin\s*\(|\snotin\s*\(/;
 
 /**
@@ -26,7 +26,8 @@ const SELECTOR = /^!|=|\sin\s*\(|\snotin\s*\(/;
  */
 export function parseSearch(search: string): Search {
   try {
-    const tests = (search.match(WORDS) ?? []).filter((word) => word !== "-").map(matchesWord);
+    const words = search.trim().split(WORD_BREAK);
+    const tests = words.filter((word) => word !== "-").map(matchesWord);
     return { matches: (row) => tests.every((test) => test(row)) };
   } catch (error) {
     if (!isApiError(error)) throw error;
