@@ -153,7 +153,7 @@ describe("undo --since", () => {
     await bob.patch(CONFIG_MAPS, key("settings"), { data: { colour: "green" } }, MERGE);
     const refused = await undo("--by ann --yes");
     expect(refused.code).toBe(1);
-    expect(refused.out).toContain("bob changed this later: data.colour: green → red");
+    expect(refused.out).toContain("bob changed this later: data.colour: blue → green");
     expect((await undo("--by ann --yes --except cm/settings")).out).toContain("Nothing to undo");
     expect(await dataOf()).toMatchObject({ colour: "green" });
     await undo("--by ann --yes --force");

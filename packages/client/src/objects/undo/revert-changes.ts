@@ -1,6 +1,7 @@
 /** Finds what one object would be without some of its changes. Pure. */
 import type { KubeObject } from "@sagong/api";
-import { changedFields, type FieldChange, fieldChangeText } from "@sagong/api/patch";
+import { changedFields, fieldChangeText } from "@sagong/api/patch";
+import { escapeLine } from "@sagong/base";
 import type { RecentChange } from "../object-history-types.ts";
 import { restoreFields } from "./restore-fields.ts";
 import { revertFields } from "./revert-fields.ts";
@@ -26,9 +27,7 @@ export function revertChanges(changes: ChangesOfObject): RevertedObject {
   const [kept, { wanted }] = [revertEach(changes, false).wanted, forced];
   // The two results differ exactly in the fields that others have changed again.
   const fields = kept && wanted ? changedFields(kept, restoreFields(kept, wanted)) : [];
-  const clashes = fields.map(
-    (one) => `${authorOf(changes.others, one)} changed this later: ${fieldChangeText(one)}`,
-  );
+  const clashes = new Set(fields.flatMap(({ field }) => laterChangesOf(field, changes.others)));
   return { ...forced, conflicts: [...forced.conflicts, ...clashes] };
 }
 
@@ -60,16 +59,20 @@ function isSameInAllButIdentity(a: KubeObject, b: KubeObject): boolean {
   return a.kind !== "Namespace" && changedFields(a, restoreFields(a, b)).length === 0;
 }
 
-/** The user of the latest change of this sort, or of this field. */
-function authorOf(
-  changes: readonly RecentChange[],
-  of?: FieldChange | RecentChange["what"],
-): string {
-  const found = changes.find(({ what, fields }) =>
-    typeof of === "object"
-      ? fields.some(({ field }) => overlaps(field, of.field))
-      : of === undefined || what === of,
-  );
+/** Quotes the latest change of a field. The list of changes lacks those of controllers. */
+function laterChangesOf(field: string, others: readonly RecentChange[]): readonly string[] {
+  for (const change of others) {
+    const texts = change.fields
+      .filter((one) => overlaps(one.field, field))
+      .map((one) => `${authorOf([change])} changed this later: ${fieldChangeText(one)}`);
+    if (texts.length > 0) return texts;
+  }
+  return [`a controller changed this later: ${escapeLine(field)}`];
+}
+
+/** The user of the latest change of this sort. */
+function authorOf(changes: readonly RecentChange[], of?: RecentChange["what"]): string {
+  const found = changes.find(({ what }) => of === undefined || what === of);
   return found ? (found.user ?? "an unknown user") : "a controller";
 }
 
