@@ -68,7 +68,7 @@ export const RUNS: readonly CommandRun[] = [
   { line: "diff --at $PAST secrets,configmaps,widgets", code: 1, shows: "*** (after)" },
   { line: "diff -f $DIR/next.json -f $DIR/new.json -o json", code: 1, shows: "*** (after)" },
   { line: "diff --at $PAST secrets,configmaps,widgets -o json", code: 1, shows: "*** (after)" },
-  { line: "diff -f $DIR/refused.json", code: 2, shows: "cannot unmarshal number" },
+  { line: "diff -f $DIR/refused.json", code: 2, shows: "is a number, expected text" },
   { line: "plan -f $DIR/next.json -f $DIR/new.json", code: 3, shows: "data.password: changed" },
   { line: "plan -f $DIR/refused.json", ...failure },
   { line: "what-if --drain node-1", shows: "talker" },

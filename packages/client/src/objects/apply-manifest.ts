@@ -8,7 +8,7 @@ import { LAST_APPLIED, lastApplied, withLastApplied, withSecretData } from "./la
 import type { ManifestTarget } from "./manifest-target.ts";
 import { ObjectError, withContext } from "./object-error.ts";
 import type { ObjectSession } from "./object-session.ts";
-import { explainRejectedPatch } from "./refused-patch.ts";
+import { explainRefusal } from "./refused-patch.ts";
 import { strategicTypeOf, threeWayPatch } from "./three-way-patch.ts";
 
 /** Whether the change is only predicted, by the client or by the server. */
@@ -102,9 +102,10 @@ async function getExisting(
 
 async function create(
   { calls }: ObjectSession,
-  { resource, object, source }: ManifestTarget,
+  target: ManifestTarget,
   options: ApplyOptions,
 ): Promise<ApplyResult> {
+  const { resource, object, source } = target;
   const recorded = initialObject(object);
   if (options.dryRun === "client") return { outcome: "created", object: recorded };
   try {
@@ -113,7 +114,7 @@ async function create(
       object: await calls.create(resource, recorded, writeCall(options)),
     };
   } catch (error) {
-    throw withContext(error, `error when creating "${source}"`);
+    throw explainRefusal(error, target, `error when creating "${source}"`);
   }
 }
 
@@ -152,6 +153,6 @@ async function change(
       resourceVersion === current.metadata.resourceVersion && options.dryRun === "none";
     return { outcome: isSame ? "unchanged" : "configured", object: patched };
   } catch (error) {
-    throw explainRejectedPatch(withContext(error, `error when patching "${source}"`), target);
+    throw explainRefusal(error, target, `error when patching "${source}"`);
   }
 }

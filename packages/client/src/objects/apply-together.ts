@@ -17,7 +17,7 @@ import { adoptFields, applyOnServer, type ServerSideOptions } from "./apply-on-s
 import type { ManifestTarget } from "./manifest-target.ts";
 import { ObjectError } from "./object-error.ts";
 import type { ObjectSession } from "./object-session.ts";
-import { patchRejectionReason } from "./refused-patch.ts";
+import { refusalReason } from "./refused-patch.ts";
 import {
   refusedRequestIndex,
   REQUEST_FIELD,
@@ -159,6 +159,6 @@ function withManifestLocation(error: unknown, targets: readonly ManifestTarget[]
   if (!target) return error;
   const { source, place } = target;
   return new ObjectError(
-    `nothing was applied: ${source}, ${place}: ${patchRejectionReason(error, target) ?? error.message}`,
+    `nothing was applied: ${source}, ${place}: ${refusalReason(error, target) ?? error.message}`,
   );
 }

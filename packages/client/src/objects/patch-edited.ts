@@ -5,6 +5,7 @@ import type { Schema } from "@sagong/api/schema";
 import { keyIn, type ServerResource } from "./discovery.ts";
 import { ObjectError } from "./object-error.ts";
 import type { ObjectSession } from "./object-session.ts";
+import { explainRefusal } from "./refused-patch.ts";
 import { strategicTypeOf, threeWayPatch } from "./three-way-patch.ts";
 import { MAX_WRITE_ATTEMPTS } from "./undo/rebase-on-status.ts";
 import { revertFields } from "./undo/revert-fields.ts";
@@ -53,7 +54,8 @@ export async function patchEdited(
         fieldValidation: "Strict",
       });
     } catch (error) {
-      if (!isApiError(error, "Conflict") || attempt === MAX_WRITE_ATTEMPTS) throw error;
+      if (!isApiError(error, "Conflict") || attempt === MAX_WRITE_ATTEMPTS)
+        throw explainRefusal(error, { resource, name, object: edit.after });
     }
   }
 }
