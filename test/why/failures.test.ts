@@ -47,8 +47,9 @@ describe.skipIf(missing !== undefined || !hasMachines()).each(planes)("why on %s
       const subject = (isHealthy && failure.healthySubject) || failure.subject;
       const answer = await askWhy(cluster.kubeconfig, { ...failure, subject });
       const shown = JSON.stringify(answer, undefined, 2);
-      if (isHealthy) expect(answer.isWell, shown).toBe(true);
-      else expect(findGaps(answer, failure), shown).toEqual([]);
+      const gaps = findGaps(answer, failure);
+      if (isHealthy) expect(answer.isWell && gaps.length > 0, shown).toBe(true);
+      else expect(gaps, shown).toEqual([]);
     });
   }
 });

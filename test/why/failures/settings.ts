@@ -74,6 +74,7 @@ export const SETTING_FAILURES: readonly Failure[] = [
     },
     symptom: prints("web", /colour red/),
     subject: "deployment/web",
+    isDoubt: true,
     cause: [/web-settings/, /chang|older|old value|newer/i],
   },
   {

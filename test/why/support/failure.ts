@@ -18,6 +18,8 @@ export interface Failure {
   readonly subject: string;
   /** The object to ask about in the healthy twin. Default: `subject`. */
   readonly healthySubject?: string;
+  /** Whether the subject must count as healthy, with the cause as its first doubt. */
+  readonly isDoubt?: boolean;
   /** The first cause must match all of these, without its advice. */
   readonly cause: readonly RegExp[];
   /** Replaces `cause` on the original control plane. */

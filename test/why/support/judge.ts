@@ -11,6 +11,7 @@ const PROGRAM = process.env["WHY_PROGRAM"] ?? SAGONG;
 export interface Answer {
   readonly about: string;
   readonly isWell: boolean;
+  readonly isDoubt?: boolean;
   readonly isGuess?: boolean;
   readonly text: string;
   readonly field?: string;
@@ -55,9 +56,13 @@ export async function judgeOnOriginal(
 }
 
 /** Lists what the first cause lacks. Empty if it is the planted one. */
-export function findGaps(answer: Answer, { cause, advice }: Failure): readonly string[] {
-  if (answer.isWell) return ["a problem"];
-  const { about, text, field = "", evidence = [], help = [] } = firstCauseOf(answer);
+export function findGaps(
+  answer: Answer,
+  { cause, advice, isDoubt = false }: Failure,
+): readonly string[] {
+  const found = isDoubt ? answer.causes?.find((one) => one.isDoubt) : firstCauseOf(answer);
+  if (!found || answer.isWell !== isDoubt) return [isDoubt ? "a mere doubt" : "a problem"];
+  const { about, text, field = "", evidence = [], help = [] } = found;
   const statement = [`${about} ${text}`, field, ...evidence].join("\n");
   const gaps = cause.filter((pattern) => !pattern.test(statement));
   if (advice && !advice.test([statement, ...help].join("\n"))) gaps.push(advice);

@@ -342,7 +342,10 @@ it("reports that running pods have old variables, and suggests restart-on-change
     objects: [deployment!, set!, started],
     changes: { settings },
   });
-  expect(answer.isWell).toBe(false);
+  expect(answer).toMatchObject({
+    isWell: true,
+    causes: [{ about: "configmap/settings", isDoubt: true }],
+  });
   expect(allHelp(answer).at(-1)).toContain("sagong.dev/restart-on-change=true");
 });
 

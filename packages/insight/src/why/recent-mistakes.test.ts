@@ -16,6 +16,7 @@ import { explainAll } from "./explain-all.ts";
 import { explainUrl } from "./explain-url.ts";
 import type { PastChange, Reply } from "./questions.ts";
 import { findStaleWorkloads } from "./pods/links/stale-variables.ts";
+import { findDoubts } from "./remarks.ts";
 import { object, READY, sentencesOf } from "./testing/given-objects.ts";
 import { pastChange, service, shop, type ShopChanges, workload } from "./testing/given-shop.ts";
 import { judgeCluster } from "./testing/why-of.ts";
@@ -149,6 +150,10 @@ describe("a secret that has changed since a container started", () => {
     objects: [...runningWeb({ envFrom: [{ secretRef: { name: "login" } }] }), now],
     changes: { login },
   });
+  const surveyDoubts = (changes: ShopChanges) =>
+    findDoubts(judgeCluster(shop(changes), (facts) => explainAll(facts, "default"))).map(
+      ({ about }) => about,
+    );
   const staleIn = (changes: ShopChanges) =>
     judgeCluster(shop(changes), (facts) =>
       findStaleWorkloads(facts, SECRETS, { namespace: "default", name: "login" }),
@@ -160,10 +165,13 @@ describe("a secret that has changed since a container started", () => {
       "created again",
       [from("a", { what: "deleted", fields: [] }), pastChange({ what: "created" })],
     ],
-  ])("is a problem in a survey too if it was %s", (_, changes) => {
+  ])("is a doubt in a survey too if it was %s", (_, changes) => {
     const rotated = cluster(secret("b"), ...changes);
-    expect(firstCause(explainWeb(DEPLOYMENTS, rotated)).about).toBe("secret/login");
-    expect(surveyProblems(rotated).map((one) => firstCause(one).about)).toEqual(["secret/login"]);
+    expect(findDoubts([explainWeb(DEPLOYMENTS, rotated)])).toMatchObject([
+      { about: "secret/login" },
+    ]);
+    expect(surveyDoubts(rotated)).toEqual(["secret/login"]);
+    expect(surveyProblems(rotated)).toEqual([]);
     expect(staleIn(rotated)).toEqual(["deployment/web"]);
   });
 
@@ -173,12 +181,26 @@ describe("a secret that has changed since a container started", () => {
     const creationTimestamp = "2026-01-01T00:06:00Z";
     const young = { ...old, metadata: { ...old.metadata, creationTimestamp }, status: READY };
     const second = { ...old, metadata: { ...old.metadata, name: "web-1-y" } };
-    expect(surveyProblems({ ...rest, objects: [...objects, young, second] })).toHaveLength(1);
+    expect(surveyDoubts({ ...rest, objects: [...objects, young, second] })).toEqual([
+      "secret/login",
+    ]);
+  });
+
+  it("is found if another pod has restarted since", () => {
+    const { objects = [], ...rest } = cluster(secret("b"), from("a"));
+    const old = objects[2]!;
+    const status = {
+      ...READY,
+      containerStatuses: [{ name: "main", ready: true, restartCount: 1 }],
+    };
+    const restarted = { ...old, metadata: { ...old.metadata, name: "web-1-y" }, status };
+    expect(surveyDoubts({ ...rest, objects: [...objects, restarted] })).toEqual(["secret/login"]);
   });
 
   it("is no problem if it has the value of that start again", () => {
     const restored = cluster(secret("a"), from("a"), from("b"));
     expect(explainWeb(DEPLOYMENTS, restored).isWell).toBe(true);
+    expect(surveyDoubts(restored)).toEqual([]);
     expect(staleIn(restored)).toEqual([]);
   });
 

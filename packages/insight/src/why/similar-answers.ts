@@ -18,7 +18,8 @@ export function mergeSimilarAnswers(answers: readonly Answer[]): readonly Answer
 }
 
 /** Adds objects that have the same answer. */
-export function withAlike(answer: Answer, more: readonly string[]): Answer {
+export function withAlike(answer: Answer, names: readonly string[]): Answer {
+  const more = [...new Set(names).difference(new Set([answer.about, ...(answer.alike ?? [])]))];
   if (more.length === 0) return answer;
   const alike = [...(answer.alike ?? []), ...more];
   return { ...answer, ...(answer.help ? { help: helpForAll(answer, more) } : {}), alike };

@@ -114,7 +114,7 @@ function explainScheduledPod(
   return withCauses(isLasting ? { ...first, isTransient: false } : first, others);
 }
 
-/** A ready pod has a problem if it could not start again, cannot reach what it needs, or has old settings. */
+/** A ready pod has a problem if it could not start again, or cannot reach what it needs. */
 function explainReady(facts: Facts, pod: Stored<Pod>): Answer {
   const mayUseApi = !facts.isSurvey && (facts.searchesLogs || accountOf(pod).name !== "default");
   const nextStart = explainNextStart(facts, pod);

@@ -18,6 +18,7 @@ import { controlledBy } from "../object-index.ts";
 import { explainPod } from "../pods/explain-pod.ts";
 import { explainNextStart } from "../pods/links/next-start.ts";
 import { explainStaleAddresses } from "../pods/links/stale-addresses.ts";
+import { explainStaleVariables } from "../pods/links/stale-variables.ts";
 import { mergeSimilarAnswers, withAlike } from "../similar-answers.ts";
 import { explainRefusedPods } from "./creation-failure.ts";
 import { findDoubts } from "../remarks.ts";
@@ -200,8 +201,11 @@ export function explainReadyWorkload(
       ...remarks.filter(({ isWell }) => isWell),
       ...findDoubts(
         sampleReadyPods(facts, pods)
-          .slice(0, 1)
-          .map((pod) => explainPod(facts, pod)),
+          .slice(0, MAX_EXPLAINED)
+          // The pods have the same doubts, but they have started at different times.
+          .flatMap((pod, at) =>
+            at === 0 ? explainPod(facts, pod) : explainStaleVariables(facts, pod),
+          ),
       ),
     ])
   );

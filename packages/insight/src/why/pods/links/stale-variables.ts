@@ -14,7 +14,10 @@ import { podTemplate, restartsOnChange } from "../pod-template.ts";
 /** A container's start time is rounded down to seconds. */
 const SECOND_MS = 1_000;
 
-/** A container reads its variables only when it starts. */
+/**
+ * A container reads its variables only when it starts. A pod that works with the old ones is only a
+ * doubt, unless a plan would cause this or the pod is about to be replaced.
+ */
 export function explainStaleVariables(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
   const answers = findUnseenChanges(facts, pod, dataReferencesOf(pod)).map(
     ({ reference, change }) => {
@@ -23,7 +26,9 @@ export function explainStaleVariables(facts: Facts, pod: Stored<Pod>): readonly 
           ? "would be changed, but the running pods would keep the old values in their variables"
           : `was changed ${agoText(facts.nowMs - change.ms)} by ${change.author}, but the running pods still have the old values in their variables`;
       const about = `${reference.resource.kind.toLowerCase()}/${reference.name}`;
-      return problemAnswer(about, text, restartAdvice(facts, pod));
+      const answer = problemAnswer(about, text, restartAdvice(facts, pod));
+      if (change.revision === PLANNED || answer.isTransient) return answer;
+      return { ...answer, isWell: true, isDoubt: true };
     },
   );
   return [...new Map(answers.map((one) => [one.about, one])).values()];
