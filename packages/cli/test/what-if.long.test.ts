@@ -75,7 +75,7 @@ it(
     expect(out).toContain("does not have enough cpu: 1000 requested");
     expect(out).toContain("[spec.containers[0].resources.requests.cpu]");
     expect(out).toMatch(/\nNODE +FITS +REASON\n/);
-    expect(out).toMatch(/\nWhat helps:\n {2}a node with \S+ more cpu than/);
+    expect(out).toMatch(/\nWhat helps:\n {2}add a node with \S+ more cpu than/);
     const json = await run(whyCommand, "deploy/web -o jsonpath={.causes[0].causes[0].isWell}");
     expect(json.out).toBe("false");
   },

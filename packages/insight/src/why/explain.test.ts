@@ -108,7 +108,7 @@ describe("explain()", () => {
       { objects: [set, refusal as KubeObject] },
     );
     expect(answer.causes?.[0]?.help).toEqual([
-      "a higher limit in resourcequota/small, or fewer and smaller pods",
+      "set a higher limit in resourcequota/small, or use fewer and smaller pods",
     ]);
   });
 

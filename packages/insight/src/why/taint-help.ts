@@ -21,7 +21,7 @@ export function taintHelp(taint: Taint, node: string, place: string): string {
   if (OF_PROGRAMS.test(key)) {
     return `wait until the program behind ${key.replace(/\/.*$/, "")} removes the taint of ${node}`;
   }
-  return `a toleration of ${taintText(taint)} in ${place} if it belongs there; if ${node} is for all pods: kubectl taint nodes ${node} ${key}:${effect}-`;
+  return `add a toleration of ${taintText(taint)} in ${place} if it belongs there; if ${node} is for all pods: kubectl taint nodes ${node} ${key}:${effect}-`;
 }
 
 export function uncordonHelp(node: string): string {

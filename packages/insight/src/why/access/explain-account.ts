@@ -106,7 +106,7 @@ function grantHelp(facts: Facts, account: AccountKey, request: AccessAttributes)
   const rule = `{apiGroups: ["${group}"], resources: [${resource}], verbs: [${verb}]}`;
   const own = bindingsIn(facts, namespace).filter((one) => namesAccount(one, account));
   const binding = namespace === undefined ? "ClusterRoleBinding" : `RoleBinding in ${namespace}`;
-  const grant = `a role with the rule ${rule}, and a ${binding} for serviceaccount/${account.name}`;
+  const grant = `create a role with the rule ${rule}, and a ${binding} for serviceaccount/${account.name}`;
   return own.length === 0 ? grant : `${grant}; it has only ${formatList(roleNames(own))}`;
 }
 

@@ -103,7 +103,7 @@ export function explainClass(facts: Facts, ingress: Stored<Ingress>): readonly A
   const help = [
     known.length > 0
       ? `use an existing class: ${formatList(known)}`
-      : "an ingress controller, which creates a class (in Sagong: sagong ingress)",
+      : "install an ingress controller, which creates a class (in Sagong: sagong ingress)",
   ];
   if (name === undefined)
     return [problemAnswer(about, "has no class, and there is no default class", { field, help })];
@@ -161,7 +161,7 @@ function explainUnusedTlsHosts(ingress: Stored<Ingress>): readonly Answer[] {
   const bare = served.filter((host) => !secured.some((name) => coversHost(name, host)));
   if (unused.length === 0 || bare.length === 0) return [];
   const text = `has a certificate for ${formatList(unused)}, but its rules are for ${formatList(bare)}`;
-  const help = ["the same hosts in spec.tls and spec.rules"];
+  const help = ["list the same hosts in spec.tls and spec.rules"];
   return [problemAnswer(nameOf("ingress", ingress), text, { field: "spec.tls", help })];
 }
 

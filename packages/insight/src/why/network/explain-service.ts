@@ -104,7 +104,7 @@ function explainPendingLoadBalancer(facts: Facts, service: Stored<Service>): Ans
       field: "status.loadBalancer.ingress",
       ...transientFor(facts, metadata.creationTimestamp, LOAD_BALANCER_MS),
       help: [
-        "a load balancer controller (of a cloud, or MetalLB), type: NodePort, or kubectl port-forward",
+        "use a load balancer controller (of a cloud, or MetalLB), type: NodePort, or kubectl port-forward",
       ],
     },
   );

@@ -19,7 +19,7 @@ export function explainDrainBlockers(facts: Facts, node: string): readonly Answe
     return problemAnswer(about, text, {
       field: `spec.${spec?.maxUnavailable === undefined ? "minAvailable" : "maxUnavailable"}`,
       help: [
-        `more healthy replicas, or a looser budget: sagong why ${about} -n ${metadata.namespace}`,
+        `run more healthy replicas, or loosen the budget: sagong why ${about} -n ${metadata.namespace}`,
       ],
       subject: subjectOf(POD_DISRUPTION_BUDGETS, metadata),
     });

@@ -204,7 +204,7 @@ const DESCRIBERS: Readonly<
       key: `port ${port}`,
       text: `has pod/${name} on port ${port}`,
       field: "spec.containers[*].ports[*].hostPort",
-      help: "one more node, fewer replicas, or no hostPort: a Service needs none",
+      help: "add a node, run fewer replicas, or remove the hostPort: a Service needs none",
     }));
   },
 };

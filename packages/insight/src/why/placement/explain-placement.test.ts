@@ -38,7 +38,7 @@ describe("explainPlacement()", () => {
       },
     ]);
     expect(answer.help).toEqual([
-      "a node with 500m more cpu than b has free, or a pod that requests less",
+      "add a node with 500m more cpu than b has free, or let the pod request less",
     ]);
   });
 
@@ -89,7 +89,7 @@ describe("explainPlacement()", () => {
       { spec: { taints: [{ key: "x", value: "y", effect: "NoSchedule" }] } },
       {},
       "has the taint x=y:NoSchedule, which the pod does not tolerate",
-      "a toleration of x=y:NoSchedule in the pod if it belongs there; if a is for all pods: kubectl taint nodes a x:NoSchedule-",
+      "add a toleration of x=y:NoSchedule in the pod if it belongs there; if a is for all pods: kubectl taint nodes a x:NoSchedule-",
     ],
     [
       "a program's taint",
@@ -124,7 +124,7 @@ describe("explainPlacement()", () => {
       {},
       { nodeSelector: { "node.kubernetes.io/instance-type": "big" } },
       "has no label node.kubernetes.io/instance-type=big",
-      "a node with node.kubernetes.io/instance-type=big",
+      "start a node with node.kubernetes.io/instance-type=big",
     ],
   ])("reports %s that blocks the pod, and suggests a safe fix", (_, parts, spec, text, help) => {
     const answer = explainGivenPod([podOf("web", { spec }), node("a", parts)]);
@@ -140,7 +140,7 @@ describe("explainPlacement()", () => {
     const owned = { ...pod, metadata: { ...pod.metadata, ownerReferences } };
     const tainted = node("a", { spec: { taints: [{ key: "x", effect: "NoSchedule" }] } });
     expect(explainGivenPod([owned, tainted]).help).toEqual([
-      "a toleration of x:NoSchedule in the template that the pod is made of if it belongs there; if a is for all pods: kubectl taint nodes a x:NoSchedule-",
+      "add a toleration of x:NoSchedule in the template that the pod is made of if it belongs there; if a is for all pods: kubectl taint nodes a x:NoSchedule-",
     ]);
   });
 

@@ -142,14 +142,16 @@ export function placementHelp(all: readonly NodeFit[]): readonly string[] {
   }
   return [...ways.values()]
     .map(({ node, obstacles }) => {
+      const isOnlyLack = obstacles.every(({ lack }) => lack !== undefined);
       const parts = obstacles.flatMap(({ lack, help }) =>
-        lack ? `${amountText(lack.name, lack.amount)} more ${lack.name}` : (help ?? []),
+        lack
+          ? `${isOnlyLack ? "" : "free "}${amountText(lack.name, lack.amount)} more ${lack.name}`
+          : (help ?? []),
       );
       if (parts.length < obstacles.length) return "";
-      const isOnlyLack = obstacles.every(({ lack }) => lack !== undefined);
       const text = parts.join(", and ");
       return isOnlyLack
-        ? `a node with ${text} than ${node} has free, or a pod that requests less`
+        ? `add a node with ${text} than ${node} has free, or let the pod request less`
         : text;
     })
     .filter((way) => way !== "")

@@ -65,7 +65,7 @@ function labelHelp({ metadata }: Node, key: string, value: string): string {
   if (has !== undefined) {
     return `use ${has} in spec.nodeSelector.${key}, or start a node with ${key}=${value}`;
   }
-  if (isMachineLabel(key)) return `a node with ${key}=${value}`;
+  if (isMachineLabel(key)) return `start a node with ${key}=${value}`;
   return `if ${key}=${value} is true of ${name}: kubectl label node ${name} ${quoteIfNeeded(`${key}=${value}`)}`;
 }
 
@@ -83,7 +83,7 @@ function nodeAffinityRules(pod: Pod): readonly PodRule[] {
       field: `spec.affinity.nodeAffinity.${REQUIRED}`,
       alone: withSpec(withAffinity(pod, { nodeAffinity }), { nodeSelector: undefined }),
       text: () => `has not ${wanted}`,
-      help: () => `a node with ${wanted}`,
+      help: () => `start a node with ${wanted}`,
     },
   ];
 }
@@ -93,7 +93,7 @@ function affinityRules(pod: Pod): readonly PodRule[] {
     field: `spec.affinity.podAffinity.${REQUIRED}[${i}]`,
     alone: withAffinity(pod, { podAffinity: { [REQUIRED]: [term] } }),
     text: () => `has no pod with ${podsText(term)} ${topologyText(term)}`,
-    help: () => `a pod with ${podsText(term)} that runs`,
+    help: () => `start a pod with ${podsText(term)}`,
   }));
 }
 
@@ -102,7 +102,7 @@ function antiAffinityRules(pod: Pod): readonly PodRule[] {
     field: `spec.affinity.podAntiAffinity.${REQUIRED}[${i}]`,
     alone: withAffinity(pod, { podAntiAffinity: { [REQUIRED]: [term] } }),
     text: () => `has a pod with ${podsText(term)} ${topologyText(term)} already`,
-    help: () => `one more ${domainText(term.topologyKey)}, or fewer replicas`,
+    help: () => `add one more ${domainText(term.topologyKey)}, or run fewer replicas`,
   }));
 }
 
@@ -119,8 +119,8 @@ function spreadRules(pod: Pod): readonly PodRule[] {
           : `would have more than ${constraint.maxSkew} of these pods over what another ${domain} has`,
       help: ({ metadata }) =>
         metadata.labels?.[constraint.topologyKey] === undefined
-          ? `a label that names its ${domain}: kubectl label node ${metadata.name ?? ""} ${quoteIfNeeded(constraint.topologyKey)}=…`
-          : `room on the ${domain} that has fewest of them`,
+          ? `add a label that names its ${domain}: kubectl label node ${metadata.name ?? ""} ${quoteIfNeeded(constraint.topologyKey)}=…`
+          : `make room on the ${domain} that has fewest of them`,
     };
   });
 }

@@ -425,12 +425,12 @@ function exitHelp(
 ): readonly string[] {
   const { name } = placed.container;
   if (reason === "OOMKilled")
-    return [`a higher memory limit for ${name}, or a program that needs less`];
+    return [`set a higher memory limit for ${name}, or make the program need less`];
   if (exitCode === NOT_FOUND_CODE) return missingProgramHelp(facts, placed);
   if (exitCode === NOT_EXECUTABLE_CODE)
     return ["the command's file cannot be executed: check its mode and its first line"];
   if (exitCode === 0)
-    return ["a command that runs as long as the pod, or a Job for work that ends"];
+    return ["use a command that runs as long as the pod, or a Job for work that ends"];
   return [`${logsCommand(placed)}, for the whole log`];
 }
 

@@ -108,7 +108,7 @@ describe("explainPod()", () => {
     expect(lineOf(explainGivenPod([pod, NODE]))).toEqual([
       "keeps crashing: its container needed more memory than its limit of 64Mi; restarted once",
       "spec.containers[0].resources.limits.memory",
-      "a higher memory limit for main, or a program that needs less",
+      "set a higher memory limit for main, or make the program need less",
     ]);
   });
 

@@ -330,7 +330,7 @@ function explainTinyLimit(pod: Stored<Pod>, failed: Event): Answer {
   return problemAnswer(nameOf("pod", pod), text, {
     field: "spec.containers[0].resources.limits.memory",
     evidence: [messageOf(failed)],
-    help: ["a higher memory limit; check its unit, too: Mi, not m or Ki"],
+    help: ["set a higher memory limit; check its unit, too: Mi, not m or Ki"],
   });
 }
 
@@ -345,7 +345,7 @@ function explainGates(facts: Facts, pod: Stored<Pod>): Answer {
     const type = pod.spec?.readinessGates?.[gate]?.conditionType ?? "";
     return problemAnswer(about, `is not ready: its condition ${type} is not True`, {
       field: `spec.readinessGates[${gate}]`,
-      help: [`the program that sets ${type}`],
+      help: [`check the program that sets ${type}`],
       ...transientFor(facts, pod.metadata.creationTimestamp, STARTING_MS),
     });
   }

@@ -57,7 +57,9 @@ function explainReadOnly(failing: FailingContainer, said: readonly string[]): An
     const { mount, volume, field } = mounted;
     if (!mount.readOnly && !hasOnlyKeys(volume)) return undefined;
     const text = `writes to ${path}, but its volume ${volume.name} is read-only`;
-    const help = [`a writable volume at ${mount.mountPath}, or another folder for the program`];
+    const help = [
+      `mount a writable volume at ${mount.mountPath}, or give the program another folder`,
+    ];
     return problemAnswer(nameOf("pod", pod), text, { field, help });
   }
   if (!container.securityContext?.readOnlyRootFilesystem) return undefined;

@@ -142,7 +142,7 @@ function explainManualEndpoints(facts: Facts, service: Stored<Service>): Answer 
   if (count > 0) return healthyAnswer(about, `has ${count} manually configured addresses`);
   return problemAnswer(about, "has neither a selector nor manually configured addresses", {
     field: "spec.selector",
-    help: ["a selector, or an EndpointSlice with the label kubernetes.io/service-name"],
+    help: ["add a selector, or an EndpointSlice with the label kubernetes.io/service-name"],
   });
 }
 
@@ -169,7 +169,7 @@ function explainSelector(about: string, selector: SelectorPairs, pods: readonly 
     field,
     help:
       near.length === 0
-        ? [`pods with ${text}`]
+        ? [`start pods with ${text}`]
         : [`there are pods with ${key}=${formatList(near)}`],
   });
 }
@@ -205,7 +205,7 @@ function explainPort(
       field: `spec.ports[${index}].targetPort`,
       help: [
         known.length === 0
-          ? "a number as targetPort, or a name in the containers' ports"
+          ? "use a number as targetPort, or a name in the containers' ports"
           : `use an existing name: ${formatList(known)}`,
       ],
     },

@@ -54,7 +54,7 @@ export function explainPolicy(facts: Facts, policy: Stored<NetworkPolicy>): Answ
     const text = `applies to no pod: no pod that it selects has its own network (${namesOf(free)})`;
     return problemAnswer(about, text, {
       field,
-      help: ["nodes that give each pod its own network: --network=pods"],
+      help: ["use nodes that give each pod its own network: --network=pods"],
     });
   }
   const others = free.length === 0 ? "" : ` (not ${namesOf(free)}: no own network)`;

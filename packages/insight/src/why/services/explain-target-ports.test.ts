@@ -46,8 +46,8 @@ describe("explainTargetPorts()", () => {
     expect(explainTargetPort({ targetPort: 8080 }, [tcp("::", 3000)])).toEqual([
       "sends port 80 to port 8080 of pod/web-1, where no program listens: it listens on 3000",
       "spec.ports[0].targetPort",
-      "targetPort: 3000",
-      "a program in the pod that listens on $POD_IP:8080",
+      "set targetPort: 3000",
+      "run a program in the pod that listens on $POD_IP:8080",
     ]);
   });
 

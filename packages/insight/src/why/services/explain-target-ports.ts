@@ -128,8 +128,8 @@ function explainPod(
         field: `spec.ports[${index}].targetPort`,
         backend: nameOf("pod", pod),
         help: [
-          ...(reached.length === 1 ? [`targetPort: ${reached[0]}`] : []),
-          `a program in the pod that listens on $POD_IP:${target.port}`,
+          ...(reached.length === 1 ? [`set targetPort: ${reached[0]}`] : []),
+          `run a program in the pod that listens on $POD_IP:${target.port}`,
         ],
       },
     );

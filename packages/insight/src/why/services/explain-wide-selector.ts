@@ -50,7 +50,7 @@ export function explainWideSelector(
     `selects the pods of several workloads, and only some answer at its port ${numbers}: those of ${namesOf(fit)} do, those of ${namesOf(unfit)} do not`,
     {
       field: "spec.selector",
-      help: [`a selector that does not match the pods of ${namesOf(unfit)}`],
+      help: [`use a selector that does not match the pods of ${namesOf(unfit)}`],
       ...(unfit.every(({ fault }) => fault?.isGuess) && { isGuess: true }),
     },
   );

@@ -205,7 +205,7 @@ function requestedVolumeText(claim: PersistentVolumeClaim): string {
   const size = resources?.requests?.["storage"] ?? "";
   const className = classNameOf(claim);
   const ofClass = className ? ` of the class ${className}` : " without a class";
-  return `a free persistentvolume${ofClass} with ${size} or more and ${accessModes.join(", ")}`;
+  return `create a free persistentvolume${ofClass} with ${size} or more and ${accessModes.join(", ")}`;
 }
 
 function usersOf(facts: Facts, { metadata }: Stored<PersistentVolumeClaim>): readonly string[] {

@@ -25,7 +25,7 @@ export function explainDataSource(
   if (provisioner === LOCAL_PROVISIONER) {
     const text = `gets no volume: it has a data source, but volumes of storageclass/${metadata.name} always start empty`;
     const help = [
-      "a claim of a class whose provisioner is a storage driver (CSI) that supports data sources",
+      "use a claim of a class whose provisioner is a storage driver (CSI) that supports data sources",
     ];
     return problemAnswer(about, text, { field: FIELD, help });
   }
@@ -94,6 +94,6 @@ function explainTooSmall(
   const text = `has no volume: it requests ${wanted}, but its data source ${source} has ${least}`;
   return problemAnswer(nameOf("persistentvolumeclaim", claim), text, {
     field: "spec.resources.requests.storage",
-    help: [`a new claim of ${least} or more`],
+    help: [`create a new claim of ${least} or more`],
   });
 }

@@ -24,7 +24,7 @@ export function explainHeldClaims(facts: Facts, pod: Stored<Pod>): Answer | unde
     const text = `is held by ${nameOf("pod", holder)} on node/${holder.spec?.nodeName}, and ${mode} allows only one ${node ? "node" : "pod"}`;
     return problemAnswer(nameOf("persistentvolumeclaim", claim), text, {
       field: "spec.accessModes",
-      help: ["a claim for each pod, or the strategy Recreate if one pod replaces the other"],
+      help: ["use a claim for each pod, or the strategy Recreate if one pod replaces the other"],
     });
   });
   const [first] = causes;

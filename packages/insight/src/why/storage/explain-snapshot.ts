@@ -122,7 +122,9 @@ function explainSource(
     `cannot be taken: the volume of ${source} does not belong to a storage driver (CSI)`,
     {
       field: `persistentvolume/${volumeName} spec`,
-      help: ["a claim of a class whose provisioner is a storage driver that supports snapshots"],
+      help: [
+        "use a claim of a class whose provisioner is a storage driver that supports snapshots",
+      ],
     },
   );
 }

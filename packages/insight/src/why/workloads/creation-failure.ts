@@ -52,7 +52,7 @@ function explainQuotaError(
   if (strict !== undefined) {
     return problemAnswer(`resourcequota/${strict}`, `requires that pods specify ${required}`, {
       field: "spec.hard",
-      help: ["these resources in each container, or a LimitRange with defaults"],
+      help: ["set these resources in each container, or add a LimitRange with defaults"],
     });
   }
   const [, name, requested, used, limited] =
@@ -95,14 +95,14 @@ function explainPolicyError(
   if (!rule || !range) return undefined;
   return problemAnswer(nameOf("limitrange", range), `refuses the pods: ${rule}`, {
     field: "spec.limits",
-    help: ["requests and limits within the range, or a wider range"],
+    help: ["keep requests and limits within the range, or widen the range"],
   });
 }
 
 function refusalHelp(message: string, owner: KubeObject): readonly string[] {
   const [, quota] = /exceeded quota: ([^,]+),/.exec(message) ?? [];
   if (quota !== undefined)
-    return [`a higher limit in resourcequota/${quota}, or fewer and smaller pods`];
+    return [`set a higher limit in resourcequota/${quota}, or use fewer and smaller pods`];
   const [, account] = /serviceaccount "([^"]+)" not found/i.exec(message) ?? [];
   if (account === undefined) return [];
   const name = quoteIfNeeded(account.replace(/^.*\//, ""));

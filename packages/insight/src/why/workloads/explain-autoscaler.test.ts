@@ -14,7 +14,7 @@ it("explains what an autoscaler is missing", () => {
   expect(explainFirstObject(HORIZONTAL_POD_AUTOSCALERS, { objects: [scaler] })).toMatchObject({
     text: "does not scale deployment/web: missing request for cpu",
     help: [
-      "resources.requests in all containers of deployment/web: utilization is a percentage of them",
+      "set resources.requests in all containers of deployment/web: utilization is a percentage of them",
     ],
   });
 });

@@ -74,7 +74,7 @@ export function explainAutoscaler(facts: Facts, scaler: Stored<HorizontalPodAuto
       `would give ${target} more than ${currentReplicas} pods, but spec.maxReplicas prevents it`,
       {
         field: "spec.maxReplicas",
-        help: ["a higher spec.maxReplicas"],
+        help: ["set a higher spec.maxReplicas"],
       },
     );
   }
@@ -163,7 +163,7 @@ function hasRunningContainer({ status }: Pod): boolean {
 function metricHelp(message: string, target: string): readonly string[] {
   if (message.includes("missing request for")) {
     return [
-      `resources.requests in all containers of ${target}: utilization is a percentage of them`,
+      `set resources.requests in all containers of ${target}: utilization is a percentage of them`,
     ];
   }
   if (/metrics\.k8s\.io|unable to (?:get|fetch) metrics|no metrics returned/.test(message)) {

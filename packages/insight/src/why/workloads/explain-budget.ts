@@ -54,8 +54,8 @@ export function explainBudget(facts: Facts, budget: Stored<PodDisruptionBudget>)
   }
   const help = [
     desiredHealthy >= expectedPods
-      ? `one more replica than the budget requires; or, if a pod may be missing for a while, ${rule === "minAvailable" ? "a lower" : "a higher"} spec.${rule}`
-      : "one more healthy pod",
+      ? `run one more replica than the budget requires; or, if a pod may be missing for a while, set ${rule === "minAvailable" ? "a lower" : "a higher"} spec.${rule}`
+      : "get one more healthy pod",
   ];
   return problemAnswer(about, text, { field: `spec.${rule}`, help });
 }
@@ -79,6 +79,6 @@ function explainOverlap(
   const text = `selects the same pods as ${nameOf("poddisruptionbudget", other)}, so they cannot be evicted`;
   return problemAnswer(nameOf("poddisruptionbudget", budget), text, {
     field: "spec.selector",
-    help: ["one budget for each pod"],
+    help: ["keep one budget for each pod"],
   });
 }

@@ -206,7 +206,7 @@ function explainMissedRun(
     });
   return problemAnswer(about, `${text}: it skips jobs that cannot start within ${deadline}s`, {
     field: "spec.startingDeadlineSeconds",
-    help: ["a longer spec.startingDeadlineSeconds, or none"],
+    help: ["set a longer spec.startingDeadlineSeconds, or none"],
   });
 }
 

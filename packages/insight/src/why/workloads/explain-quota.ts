@@ -17,6 +17,6 @@ export function explainQuota(quota: Stored<ResourceQuota>): Answer {
   const amounts = full.map(([name, limit]) => `${used[name]} of ${limit} ${name}`);
   return problemAnswer(about, `is used up, and refuses more: ${formatList(amounts)}`, {
     field: `spec.hard.${first[0]}`,
-    help: [`a higher limit in ${about}, or fewer and smaller objects`],
+    help: [`set a higher limit in ${about}, or use fewer and smaller objects`],
   });
 }

@@ -62,7 +62,7 @@ it("names the change that started the rollout, and the author of the blocking qu
     "deployment/web is rolling out: 0 of 2 changed, 2 of 2 pods available",
     "replicaset/web-2 has 0 of 1 pod, 0 ready",
     "replicaset/web-2 cannot create its pods",
-    "a higher limit in resourcequota/team, or fewer and smaller pods",
+    "set a higher limit in resourcequota/team, or use fewer and smaller pods",
     expect.stringMatching(/^resourcequota\/team has no room.*; it was created 4m ago by cleo$/),
     `deployment/web was changed 4m ago by ben: ${IMAGE}: web:1 → web:2`,
     "if that change is the cause: sagong undo deployment/web -n shop",

@@ -30,7 +30,7 @@ export function explainDatabaseRefusal(
       {
         evidence: [line],
         help: [
-          "a higher connection limit in the database, or smaller connection pools in its clients",
+          "set a higher connection limit in the database, or use smaller connection pools in its clients",
         ],
         subject: subjectOf(SERVICES, database.metadata),
       },
