@@ -218,6 +218,20 @@ describe("sagong edit", () => {
     rmSync(dirname(copy), { recursive: true });
   });
 
+  it("advises quotes for an unquoted yes, as the first and a later apply do", async () => {
+    const { run } = await withConfigMap();
+    const advice = (name: string) =>
+      `ConfigMap "${name}" is invalid: data.k is the boolean true, expected text: put the value in quotes`;
+    const seen = join(cluster.dir, "unquoted");
+    const script = `if grep invalid "$1" > ${seen}; then : > "$1"; else sed -i 's/k: "1"/k: yes/' "$1"; fi`;
+    await run(editCommand, "cm a", { env: scriptEditor("yes", script) });
+    expect(readFileSync(seen, "utf8")).toContain(advice("a"));
+    for (const name of ["a", "new"]) {
+      const stdin = `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: {k: yes}`;
+      expect((await run(applyCommand, "-f -", { stdin })).err).toContain(advice(name));
+    }
+  });
+
   it("says which editor failed", async () => {
     const { run } = await withConfigMap();
     expect(await run(editCommand, "cm a", { env: { EDITOR: "false" } })).toEqual(
