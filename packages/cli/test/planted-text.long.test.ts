@@ -126,7 +126,7 @@ it.each(RUNS)("sagong $line prints untrusted text safely in every output format"
 
 it("edit writes no secret value into its comments", async () => {
   const comments = await readFile(`${cluster.dir}/editor.sh.comments`, "utf8");
-  expect(comments).toContain("is a number, expected text");
+  expect(comments).toContain("cannot unmarshal number");
   expect(leaksOf(comments)).toEqual([]);
 });
 
