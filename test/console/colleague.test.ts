@@ -132,10 +132,16 @@ describe.skipIf(!findTool("chromium"))("a colleague between preview and confirma
       expect(ours.filter((field) => theirs.includes(field))).toEqual([]);
       expect(ours.filter((field) => !isShown(field, shown, { before, after }))).toEqual([]);
       const isRefused = one.result === "refused";
-      const lines = [...after].map(([field, value]) => `${field}=${value}`).join("\n");
-      for (const line of isRefused ? [] : one.result) expect(lines).toMatch(line);
+      for (const line of isRefused ? [] : one.result) expect(linesOf(after)).toMatch(line);
       expect(ours.length === 0).toBe(isRefused);
       if (isRefused) await dialog.getByRole("alert").first().waitFor();
+      if (one.says) await dialog.getByText(one.says).first().waitFor();
+      if (!one.overwritten) return;
+      expect(await button.isDisabled()).toBe(true);
+      await dialog.getByRole("checkbox", { name: "Overwrite these later changes" }).click();
+      await button.click();
+      await dialog.waitFor({ state: "hidden" });
+      expect(linesOf(await readFields(name, one))).toMatch(one.overwritten);
     },
   );
 
@@ -186,6 +192,10 @@ function flatten(path: string, value: unknown): readonly (readonly [string, stri
     .flatMap(([key, inner]) =>
       flatten(`${path}.${(Array.isArray(value) && inner.name) || key}`, inner),
     );
+}
+
+function linesOf(fields: Fields): string {
+  return [...fields].map(([field, value]) => `${field}=${value}`).join("\n");
 }
 
 function differences(a: Fields, b: Fields): readonly string[] {

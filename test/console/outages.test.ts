@@ -183,7 +183,20 @@ describe.skipIf(!findTool("chromium") || !findTool("kubectl"))("the console in o
 
   it.for(["SIGKILL", "SIGSTOP"] as const)("recovers from %s of the API server", async (signal) => {
     const ended = once(apiServer, "exit");
+    const page = pages.get("tab yaml") as Page;
+    const dialog = page.getByRole("dialog");
+    const confirm = dialog.getByRole("button", { name: "Delete" });
+    await page.getByRole("button", { name: "More actions" }).click();
+    await page.getByRole("menuitem", { name: "Delete", exact: true }).click();
+    await confirm.click({ trial: true });
     apiServer.kill(signal);
+    if (signal === "SIGSTOP") {
+      await confirm.click();
+      await dialog.getByText("The change may still happen").waitFor();
+      await dialog.getByText("nothing was changed").waitFor();
+    }
+    await dialog.getByText("No change is possible").waitFor();
+    expect(await confirm.isDisabled()).toBe(true);
     await Promise.all([waitUntilNone(looksCurrent, OF_CLUSTER, `${signal}: old`), change()]);
     // The store's pages do not need the API server.
     await expect.poll(() => pagesThat(isBehind, OF_STORE), PATIENT).toEqual([]);
@@ -191,6 +204,10 @@ describe.skipIf(!findTool("chromium") || !findTool("kubectl"))("the console in o
     if (signal === "SIGSTOP") apiServer.kill("SIGCONT");
     else await ended.then(startApiServer);
     await waitUntilNone(isBehind, ALL, `${signal}: current`);
+    await confirm.click({ trial: true });
+    await page.keyboard.press("Escape");
+    const running = ["get", "pod/web", "-o=jsonpath={.metadata.uid}{.metadata.deletionTimestamp}"];
+    expect(await cluster.mustKubectl(running)).toBe(uid);
   });
 
   it.for(["reset", "silence"] as const)("recovers from %s of its connection", async (how) => {
@@ -204,12 +221,18 @@ describe.skipIf(!findTool("chromium") || !findTool("kubectl"))("the console in o
     expect(unexpected).toEqual([]);
   });
 
-  it("recovers from the death of two members of the store", async () => {
+  it("recovers from the freeze and death of two members of the store", async () => {
+    const members = [0, 1].map((index) => cluster.memberPid(index));
+    const table = (pages.get("store") as Page).locator(".store-members");
     process.kill(cluster.pid, "SIGSTOP"); // `sagong start` would replace them at once.
     try {
-      for (const index of [0, 1]) process.kill(cluster.memberPid(index), "SIGKILL");
+      for (const pid of members) process.kill(pid, "SIGSTOP");
       await waitUntilNone(looksCurrent, ALL, "no quorum: old");
+      for (const name of ["store-1", "store-2"])
+        await table.getByText(`${name}: does not answer`).waitFor();
+      await table.getByText("leader", { exact: true }).waitFor({ state: "hidden" });
     } finally {
+      for (const pid of members) process.kill(pid, "SIGKILL");
       process.kill(cluster.pid, "SIGCONT");
     }
     // Nothing can change without a quorum, so the change follows its return.

@@ -24,6 +24,10 @@ export interface Case {
   readonly meddle: (scene: Scene) => Promise<unknown>;
   /** The fields afterwards, as `NAME .PATH=VALUE`. */
   readonly result: "refused" | readonly RegExp[];
+  /** Text in the dialog after a refusal. */
+  readonly says?: string;
+  /** The fields after the user has agreed to overwrite the colleague's change. */
+  readonly overwritten?: RegExp;
 }
 
 const object = (type: string, name: string, fields: object = {}): object => {
@@ -101,6 +105,8 @@ const edit =
 
 const scale = async (scene: Scene): Promise<void> => {
   await choose(WEB, "Scale")(scene);
+  await scene.page.getByRole("spinbutton", { name: "Replicas" }).fill("2.5");
+  await scene.page.getByText("replicas is 2.5, expected a whole number").waitFor();
   const previewed = scene.page.waitForResponse((one) =>
     /"replicas":2/.test(one.request().postData() ?? ""),
   );
@@ -199,6 +205,38 @@ export const CASES: readonly Case[] = [
     open: edit("deployments.apps/web", withNewA),
     meddle: by("set env deployment/web A=bob"),
     result: "refused",
+    says: "value: bob → new-A",
+    overwritten: /A.value=new-A/,
+  },
+  {
+    kind: "edit",
+    title: "a plain password in a secret's data",
+    objects: () => [object("v1 Secret", "login", { data: { word: "b2xk" } })],
+    open: edit("secrets/login", (yaml) => yaml.replace("b2xk", "newpass1")),
+    meddle: by('patch secret/login -p {"stringData":{"word":"bob"}}'),
+    result: "refused",
+    says: "data.word is read as base64, and does not decode to text",
+  },
+  {
+    kind: "edit",
+    title: "another key of a config map that a pod has in its variables",
+    objects: () => {
+      const envFrom = [{ configMapRef: { name: "settings" } }];
+      const main = { name: "main", image: "none", command: ["sleep", "1000"], envFrom };
+      return [
+        ...settings(),
+        object("v1 Pod", "user", {
+          spec: { containers: [main], automountServiceAccountToken: false },
+        }),
+      ];
+    },
+    open: async (scene) => {
+      await scene.ann("wait pod/user --for=condition=Ready --timeout=100s");
+      await edit("configmaps/settings", (yaml) => yaml.replace("old-a", "new-a"))(scene);
+      await scene.page.getByText("restart pod/user afterwards").waitFor();
+    },
+    meddle: by(setKey("b", "bob")),
+    result: [/data.a=new-a/, /data.b=bob/],
   },
   {
     kind: "create",
@@ -278,6 +316,7 @@ export const CASES: readonly Case[] = [
     open: chooseForAll("deployments.apps", "Delete"),
     meddle: label("deployment/two"),
     result: "refused",
+    says: "Somebody has changed metadata.labels",
   },
   {
     kind: "restart",
@@ -337,6 +376,7 @@ export const CASES: readonly Case[] = [
     open: choose(REPORT, "Resume"),
     meddle: ({ bob }) => bob("replace --force -f -", report(true)()[0]),
     result: "refused",
+    says: "created this new object with the same name",
   },
   {
     kind: "cordon",
@@ -372,6 +412,8 @@ export const CASES: readonly Case[] = [
     },
     meddle: ({ put }) => put("second"),
     result: "refused",
+    says: "value: second → mine",
+    overwritten: /value=mine/,
   },
   {
     kind: "deleteKey",

@@ -1,6 +1,6 @@
 /** Sends an edited object as a patch, and keeps what other clients have changed meanwhile. */
 import { isApiError, type KubeObject } from "@sagong/api";
-import { changedFields, fieldChangeText } from "@sagong/api/patch";
+import { changedFields, type FieldChange, fieldChangeText } from "@sagong/api/patch";
 import type { Schema } from "@sagong/api/schema";
 import { keyIn, type ServerResource } from "./discovery.ts";
 import { ObjectError } from "./object-error.ts";
@@ -20,6 +20,8 @@ export interface Edit {
 export interface EditOptions {
   readonly schema: Schema;
   readonly fieldManager: string;
+  /** Called before the edit overwrites the changes of others. Default: throws `ObjectError`. */
+  readonly onClash?: (clashes: readonly FieldChange[]) => void;
 }
 
 /**
@@ -29,7 +31,7 @@ export interface EditOptions {
 export async function patchEdited(
   { calls }: Pick<ObjectSession, "calls">,
   edit: Edit,
-  { schema, fieldManager }: EditOptions,
+  { schema, fieldManager, onClash = refuse }: EditOptions,
 ): Promise<KubeObject | undefined> {
   const { resource, before } = edit;
   const { namespace, name = "" } = before.metadata;
@@ -39,7 +41,7 @@ export async function patchEdited(
   for (let attempt = 1; ; attempt++) {
     const current = await calls.get(resource, key);
     const changes = threeWayPatch(
-      { original: current, modified: mergeEdit(edit, current), current },
+      { original: current, modified: mergeEdit(edit, current, onClash), current },
       typeName === undefined ? undefined : { schema, typeName },
     );
     if (!changes) return undefined;
@@ -61,15 +63,21 @@ export async function patchEdited(
 }
 
 /** Makes the edit in the current object. That is the same as to revert the opposite edit. */
-function mergeEdit({ before, after }: Edit, current: KubeObject): unknown {
+function mergeEdit({ before, after }: Edit, current: KubeObject, onClash: typeof refuse): unknown {
   if (current.metadata.uid !== before.metadata.uid)
     throw new ObjectError("the object was deleted and created again since you began to edit it");
   const [merged, forced] = [false, true].map((overwrites) =>
     revertFields(current, { before: after, after: before, overwrites }),
   );
-  const clashes = changedFields(merged, forced).map((clash) => fieldChangeText(clash));
+  const clashes = changedFields(merged, forced);
   if (clashes.length === 0) return merged;
+  onClash(clashes);
+  return forced;
+}
+
+function refuse(clashes: readonly FieldChange[]): void {
+  const fields = clashes.map((clash) => fieldChangeText(clash)).join("; ");
   throw new ObjectError(
-    `somebody else has changed a field that you edit, and you would overwrite it: ${clashes.join("; ")}. Enter the present value to keep it, or cancel and edit the present object`,
+    `somebody else has changed a field that you edit, and you would overwrite it: ${fields}. To keep their value, type it in place of yours. To keep yours, cancel this edit, and type it in a new one`,
   );
 }

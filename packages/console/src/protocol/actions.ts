@@ -33,14 +33,14 @@ export type Intents = Readonly<Record<ObjectAction, ObjectsIntent>> & {
     readonly place: ObjectLocation;
     readonly before: string;
     readonly after: string;
-  };
+  } & Consents;
   /** `namespace` is for objects that name none. Default: that of the kubeconfig. */
   readonly create: { readonly yaml: string; readonly namespace?: string | undefined };
   /** Reverts the change of one revision. */
   readonly undo: { readonly place: ObjectLocation; readonly revision: number } & Consents;
   readonly undoSince: { readonly sinceMs: number } & Omit<UndoSinceOptions, "since">;
   /** `modRevision` is that of the beginning of the edit, or 0 for a new key. */
-  readonly putKey: KeyIntent & { readonly text: string; readonly modRevision: number };
+  readonly putKey: KeyIntent & { readonly text: string; readonly modRevision: number } & Consents;
   readonly deleteKey: KeyIntent;
 };
 
@@ -84,6 +84,8 @@ export interface Step {
   readonly namespace?: string | undefined;
   /** The page of a new object. */
   readonly place?: ObjectLocation | undefined;
+  /** In an outdated preview: what has happened to the object since the confirmed one. */
+  readonly news?: string | undefined;
   /** Changed fields, for example `spec.replicas: 2 → 1`. */
   readonly fields: readonly string[];
   readonly notes?: readonly string[] | undefined;

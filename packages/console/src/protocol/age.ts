@@ -3,6 +3,11 @@
 /** The API server or the store. */
 export type Source = "cluster" | "store";
 
+/** The source to which an action writes. */
+export function sourceOf(intent: object): Source {
+  return "key" in intent ? "store" : "cluster";
+}
+
 export interface Outage {
   readonly reason: string;
   /** The last time at which the data was known to be current. */

@@ -42,8 +42,8 @@ const CALLS: { readonly [N in CallName]: Call<N> } = {
   topology: readTopology,
   preview: (intent, cluster) => cluster.previews.open(intent, cluster),
   predict: ({ id }, { previews }) => previews.predict(id),
-  confirm: ({ id }, cluster) =>
-    cluster.previews.confirm(id, cluster).finally(() => cluster.statuses.forget()),
+  confirm: ({ id }, cluster, signal) =>
+    cluster.previews.confirm(id, cluster, signal).finally(() => cluster.statuses.forget()),
   fields: listFields,
   nodeUse: readNodeUse,
   usage: readObjectUsage,

@@ -108,9 +108,16 @@ export class Inquiry {
     return this.#hideSecrets(await this.gather((facts) => explainUrl(facts, url, compile)));
   }
 
-  /** The workloads whose running pods have other values of a config map or secret in their variables. */
-  staleWorkloads(resource: ServerResource, key: ObjectKey): Promise<readonly string[]> {
-    return this.gather((facts) => findStaleWorkloads(facts, resource, key));
+  /**
+   * The workloads whose running pods have other values of a config map or secret in their variables.
+   * `planned` takes the place of the present object.
+   */
+  staleWorkloads(
+    resource: ServerResource,
+    key: ObjectKey,
+    planned?: KubeObject,
+  ): Promise<readonly string[]> {
+    return this.gather((facts) => findStaleWorkloads(facts, resource, { ...key, planned }));
   }
 
   /** Explains all top-level objects of a namespace, or of the whole cluster. */

@@ -5,11 +5,13 @@ import type { Outcome } from "@sagong/insight/fork";
 import { type ComponentChildren, type JSX, render } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { Consents, Intent, Preview } from "../../protocol/actions.ts";
+import { sourceOf } from "../../protocol/age.ts";
 import { pageClock } from "../clock.ts";
 import { ErrorNote } from "../error-note.tsx";
 import { OutcomeSummary } from "../explanation/outcome-summary.tsx";
 import { past } from "../past.ts";
 import { call } from "../session.ts";
+import { outages } from "../stream.ts";
 import { Button } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { Loading } from "../ui/loading.tsx";
@@ -37,6 +39,8 @@ interface Answers {
   readonly outcome?: Outcome | undefined;
   readonly error?: unknown;
   readonly isBusy?: boolean;
+  /** Asks again for a preview that has failed. */
+  readonly retry?: (() => void) | undefined;
 }
 
 /** A changed intent is previewed after the user has stopped typing for this time. */
@@ -44,6 +48,7 @@ const TYPING_MS = 300;
 /** Pause between two rounds of a drain. */
 const RETRY_MS = 2_000;
 const OUTDATED = "Nothing was written: something has changed since the preview. Check the new one.";
+const BUSY = "Waiting for the answer. The change may still happen if you close this dialog.";
 
 const host = document.body.appendChild(document.createElement("div"));
 
@@ -60,14 +65,16 @@ export function closeDialog(): void {
 export function PreviewDialog(props: PreviewDialogProps): JSX.Element {
   const { title, verb, intent, onDone, onBack, children } = props;
   const consents = useSignal<Consents>({});
-  const { preview, outcome, error, isBusy, confirm } = usePreview(
+  const { preview, outcome, error, isBusy, retry, confirm } = usePreview(
     intent && { ...intent, ...consents.value },
     onDone,
   );
   const { state, steps = [], refusal } = preview ?? {};
   const isSent = state === "done" || state === "waiting";
+  const outage = state === "done" ? undefined : outages.value[sourceOf(intent ?? {})];
+  useEffect(() => (outage ? undefined : retry?.()), [outage]);
   const writes = steps.filter(({ action, fault }) => action !== "keep" && !fault);
-  const canConfirm = writes.length > 0 && refusal === undefined && !isBusy && !isSent;
+  const canConfirm = writes.length > 0 && refusal === undefined && !isBusy && !isSent && !outage;
   const isDangerous = writes.some(({ action, loss }) => loss ?? /delete|evict/.test(action));
   const confirmByEnter = ({ key, repeat, target }: KeyboardEvent): void => {
     const isInNumber = target instanceof HTMLInputElement && target.type === "number";
@@ -79,8 +86,8 @@ export function PreviewDialog(props: PreviewDialogProps): JSX.Element {
     </Button>
   ) : (
     <>
-      <Button disabled={isBusy} onClick={onBack ?? closeDialog}>
-        {onBack ? "Back" : "Cancel"}
+      <Button onClick={isBusy ? closeDialog : (onBack ?? closeDialog)}>
+        {isBusy ? "Close" : onBack ? "Back" : "Cancel"}
       </Button>
       <Button
         variant={isDangerous || outcome?.breaks.length ? "danger" : "primary"}
@@ -98,6 +105,8 @@ export function PreviewDialog(props: PreviewDialogProps): JSX.Element {
         {!isSent && children}
         <ErrorNote error={state === "outdated" ? OUTDATED : undefined} />
         <ErrorNote error={error} />
+        <ErrorNote error={outage && `No change is possible now: ${outage.reason}`} />
+        {isBusy && <p role="status">{BUSY}</p>}
         {intent && !preview && error === undefined && <Loading lines={2} />}
         {preview && (
           <PreviewView
@@ -139,6 +148,7 @@ function usePreview(
       if (!signal.aborted) answers.value = { asked, preview, error, ...more };
     };
     try {
+      if (error !== undefined) show({});
       preview = await ask();
       show({});
       while (preview.state === "waiting") {
@@ -149,7 +159,7 @@ function usePreview(
       }
       if (preview.canPredict) show({ outcome: await call("predict", { id: preview.id }) });
     } catch (reason) {
-      show({ error: error ?? reason });
+      show({ error: error ?? reason, retry: preview ? undefined : () => void load(ask, error) });
     }
   };
   useEffect(() => {
@@ -169,7 +179,7 @@ function usePreview(
     const { signal } = (stop.current = new AbortController());
     answers.value = { ...shown, error: undefined, isBusy: true };
     try {
-      const result = await call("confirm", { id: shown.preview.id });
+      const result = await call("confirm", { id: shown.preview.id }, { signal });
       const isDone = result.state === "done" && !result.steps.some(({ fault }) => fault);
       refreshPage();
       if (isDone) onDone?.();

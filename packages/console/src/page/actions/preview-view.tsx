@@ -114,6 +114,7 @@ function StepItem({ step, isSent, onLeave, children }: StepItemProps): JSX.Eleme
         {notes.map((note) => (
           <p key={note}>{note}</p>
         ))}
+        <ErrorNote error={step.news} />
         <ErrorNote error={fault ?? (loss && `You lose ${loss}.`)} />
       </div>
       {children}

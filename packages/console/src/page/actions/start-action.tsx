@@ -55,7 +55,7 @@ export function startAction(
 function ActionDialog(props: ActionDialogProps): JSX.Element {
   const { kind, title, places, onDone } = props;
   const typed = useSignal(String(props.replicas ?? ""));
-  const replicas = /^\d+$/.test(typed.value) ? Number(typed.value) : undefined;
+  const replicas = typed.value === "" ? undefined : Number(typed.value);
   // The subject follows the verb: `Run report now`.
   const subject = places.length === 1 ? places[0]?.name : formatCount(places.length, "object");
   return (

@@ -1,6 +1,4 @@
-/**
- * Creates or edits a key. Saving fails if somebody else has changed the key since the edit began.
- */
+/** Creates or edits a key. */
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import type { StoredValue } from "../../protocol/store.ts";

@@ -18,6 +18,7 @@ import {
 import { planManifests } from "@sagong/insight/fork";
 import type { Intents } from "../../protocol/actions.ts";
 import type { ClusterAccess } from "../cluster-access.ts";
+import { encodingNotes } from "./data-notes.ts";
 import { FIELD_MANAGER, type Plan, type PlannedStep, type Planning, stepOf } from "./plan.ts";
 
 const DEFINITION_TIMEOUT_MS = 10_000;
@@ -49,7 +50,8 @@ export async function planCreation(
     const { changes = [], isRecreated } = objects[index] ?? {};
     const found = { ...target, key: keyOfTarget(target), current: versions[index] };
     const step = stepOf(found, changes, (writer) => apply(writer, target));
-    return { ...step, notes: isRecreated && ["it is deleted and created again"] };
+    const notes = isRecreated ? ["it is deleted and created again"] : [];
+    return { ...step, notes: [...notes, ...encodingNotes(found.current, target.object)] };
   });
   const others = manifests.filter((one) => !served.includes(one));
   return { steps: [...steps, ...others.map((one) => planNewKind(one, targets, session))], predict };

@@ -1,7 +1,7 @@
 /** Plans to save an edited object, with the code of `sagong edit`. */
 import type { KubeObject } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
-import { changedFields } from "@sagong/api/patch";
+import { changedFields, type FieldChange } from "@sagong/api/patch";
 import {
   ObjectError,
   type ObjectSession,
@@ -10,7 +10,8 @@ import {
 } from "@sagong/client/objects";
 import { copyCluster, predictChange, put } from "@sagong/insight/fork";
 import type { Intents } from "../../protocol/actions.ts";
-import { FIELD_MANAGER, type Plan, type Planning, stepOf } from "./plan.ts";
+import { encodingNotes, restartNotes } from "./data-notes.ts";
+import { conflictsOf, FIELD_MANAGER, type Plan, type Planning, stepOf } from "./plan.ts";
 
 export async function planEdit(intent: Intents["edit"], planning: Planning): Promise<Plan> {
   const { resource, key } = await planning.locate(intent.place);
@@ -21,17 +22,21 @@ export async function planEdit(intent: Intents["edit"], planning: Planning): Pro
       `the object is now ${identityOf(after)}, expected ${identityOf(before)}: kind, namespace and name must stay as they are`,
     );
   }
-  const options = { schema: loadSchema(), fieldManager: FIELD_MANAGER };
+  let deeds: readonly string[] = [];
+  const onClash = (clashes: readonly FieldChange[]): void => {
+    deeds = clashes.map(({ field }) => `changed ${field}`);
+  };
+  const options = { schema: loadSchema(), fieldManager: FIELD_MANAGER, onClash };
   const write = (writer: ObjectSession): Promise<KubeObject | undefined> =>
     patchEdited(writer, { resource, before, after }, options);
   const current = await session.calls.get(resource, key);
   const saved = await write(session);
-  const steps = [
-    stepOf({ resource, key, current }, changedFields(current, saved ?? current), write),
-  ];
+  const step = stepOf({ resource, key, current }, changedFields(current, saved ?? current), write);
   const namespaces = [key.namespace ?? session.namespace];
   return {
-    steps,
+    steps: [{ ...step, notes: encodingNotes(current, saved) }],
+    ...conflictsOf(step.about, deeds, intent.force),
+    notes: saved ? await restartNotes(session, { resource, key, object: saved }) : [],
     predict:
       saved &&
       (async () => predictChange(await copyCluster(session, namespaces), put(resource, saved))),

@@ -15,7 +15,7 @@ import { keyText } from "../../store/key-text.ts";
 import type { ClusterAccess } from "../cluster-access.ts";
 import { parseKey } from "../store/list-keys.ts";
 import { isApiServerKey, readValue } from "../store/read-value.ts";
-import type { Plan, Planning } from "./plan.ts";
+import { conflictsOf, type Plan, type Planning } from "./plan.ts";
 
 const TIMEOUT_MS = 10_000;
 
@@ -35,8 +35,8 @@ export async function planKeyChange(
   }
   const changed = `${about} was changed or deleted in the meantime. Nothing was written.`;
   const put = intent.kind === "putKey" ? intent : undefined;
-  if (put ? put.modRevision !== modRevision : !value)
-    throw new ObjectError(put?.modRevision === 0 ? `${about} already exists` : changed);
+  if (!put && !value) throw new ObjectError(changed);
+  const deed = put?.modRevision === 0 ? "created it" : value ? "changed it" : "deleted it";
   const before = content?.kind === "text" || content?.kind === "JSON" ? content.text : undefined;
   const changes = changedFields({ value: before }, { value: put?.text });
   const action = put ? (value ? "change" : "create") : "delete";
@@ -50,6 +50,7 @@ export async function planKeyChange(
   const request = { compare: [compare], success: [toWriteOp(key, put?.text, modRevision)] };
   return {
     steps: [{ action, about, changes, basis: modRevision }],
+    ...conflictsOf(about, put && put.modRevision !== modRevision ? [deed] : [], put?.force),
     write: async () => {
       const { succeeded } = await cluster.store.request((client) =>
         client.txn(request, { timeoutMs: TIMEOUT_MS }),

@@ -9,13 +9,12 @@ import {
   planUndoSince,
   undo,
   undoContents,
-  type UndoPlan,
   undoSince,
 } from "@sagong/client/objects";
 import { predictUndo } from "@sagong/insight/fork";
-import { Inquiry } from "@sagong/insight/inquiry";
 import type { Intents } from "../../protocol/actions.ts";
 import type { ClusterAccess } from "../cluster-access.ts";
+import { restartNotes } from "./data-notes.ts";
 import {
   contentOf,
   type Plan,
@@ -43,7 +42,7 @@ export async function planChangeUndo(
     const steps: PlannedStep[] = [step];
     for await (const { resource, object, ...result } of contents.objects)
       steps.push({ ...stepOf({ resource, key: keyOf(object) }, []), ...result });
-    return { steps, notes: [...contents.notes, ...(await findStaleUsers(session, plan))] };
+    return { steps, notes: [...contents.notes, ...(await restartNotes(session, plan))] };
   };
   return {
     ...(await run(planning.session, true)),
@@ -52,16 +51,6 @@ export async function planChangeUndo(
     refusal: conflicts.length > 0 && !force ? CONFLICTS : undefined,
     write: (session) => run(session(), false),
   };
-}
-
-/** A container reads its variables only when it starts. */
-async function findStaleUsers(
-  session: ObjectSession,
-  { resource, key }: UndoPlan,
-): Promise<readonly string[]> {
-  if (resource.group !== "" || !["ConfigMap", "Secret"].includes(resource.kind)) return [];
-  const names = await new Inquiry(session).staleWorkloads(resource, key);
-  return names.map((name) => `restart ${name} to get the restored values into its variables`);
 }
 
 export async function planIncidentUndo(

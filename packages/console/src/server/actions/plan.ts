@@ -75,6 +75,20 @@ export function stepOf(
   };
 }
 
+/** Asks for consent before an edit overwrites what others have done since it began. */
+export function conflictsOf(
+  about: string,
+  deeds: readonly string[],
+  force = false,
+): Pick<Plan, "conflicts" | "refusal"> {
+  const conflicts = deeds.map((deed) => ({ about, text: `somebody else has ${deed}` }));
+  const isRefused = deeds.length > 0 && !force;
+  return {
+    conflicts,
+    refusal: isRefused ? "Somebody else has changed it since you began to edit." : undefined,
+  };
+}
+
 /** The basis of a deletion: every field is lost, so every field matters, except for the status. */
 export function contentOf(object: KubeObject): unknown {
   return restoreFields({ metadata: { uid: object.metadata.uid ?? "" } }, object);

@@ -4,14 +4,16 @@
  * - An action is planned in a session that cannot write.
  * - The page confirms only the ID of a preview, and only once.
  * - A confirmation plans again. If the plan differs, nothing is written, and the user sees the new one.
+ * - If an outage begins or the page leaves during that plan, nothing is written either.
  * - Each write has the version of that plan as its precondition.
  */
 import { randomUUID } from "node:crypto";
 import { equalTrees } from "@sagong/api/codec";
-import { fieldChangeText } from "@sagong/api/patch";
+import { changedFields, fieldChangeText } from "@sagong/api/patch";
 import { ObjectError, type ObjectSession } from "@sagong/client/objects";
 import type { Outcome } from "@sagong/insight/fork";
 import type { Intent, Preview } from "../../protocol/actions.ts";
+import { sourceOf } from "../../protocol/age.ts";
 import type { ClusterAccess } from "../cluster-access.ts";
 import { withDryRuns, withPrecondition } from "./guard-writes.ts";
 import { orFault, type Plan, type PlannedStep, type Planning } from "./plan.ts";
@@ -78,13 +80,16 @@ export class Previews {
     return predict();
   }
 
-  async confirm(id: string, cluster: ClusterAccess): Promise<Preview> {
+  async confirm(id: string, cluster: ClusterAccess, signal: AbortSignal): Promise<Preview> {
     const shown = this.#find(id);
     this.#shown.delete(id);
     const isRepeated = shown.state === "waiting";
-    const plan = isRepeated ? shown.plan : await makePlan(shown, cluster);
-    if (!equalTrees(essenceOf(plan), essenceOf(shown.plan)))
-      return this.#show({ ...shown, plan, state: "outdated" });
+    const plan = isRepeated ? shown.plan : await planUnlessDown(shown, cluster);
+    if (signal.aborted) throw new ObjectError("nothing was changed: the page no longer waits");
+    if (!equalTrees(essenceOf(plan), essenceOf(shown.plan))) {
+      const steps = plan.steps.map((step) => ({ ...step, news: newsOf(step, shown.plan) }));
+      return this.#show({ ...shown, plan: { ...plan, steps }, state: "outdated" });
+    }
     if (plan.refusal !== undefined) throw new ObjectError(plan.refusal);
     const warnings = new Set<string>();
     const session = (): ObjectSession => collectWarnings(cluster.session, warnings);
@@ -136,6 +141,25 @@ async function makePlan(
   const planner = PLANNERS[intent.kind] as Planner<Intent["kind"]>; // The kind has chosen it.
   const plan = await planner(intent, planning, cluster);
   return { ...plan, notes: [...(plan.notes ?? []), ...warnings] };
+}
+
+/** A frozen server would answer after its thaw, when nobody expects the write any more. */
+async function planUnlessDown(shown: Shown, cluster: ClusterAccess): Promise<Plan> {
+  const { promise: outage, reject } = Promise.withResolvers<never>();
+  const stop = cluster.monitor.follow(({ [sourceOf(shown.intent)]: down }) => {
+    if (down) reject(new ObjectError(`nothing was changed: ${down.reason}`));
+  });
+  return Promise.race([outage, makePlan(shown, cluster)]).finally(stop);
+}
+
+function newsOf({ about, namespace, target }: PlannedStep, earlier: Plan): string | undefined {
+  const same = earlier.steps.find((step) => step.about === about && step.namespace === namespace);
+  const [then, now] = [same?.target?.current, target?.current];
+  if (!then || !now) return undefined;
+  if (then.metadata.uid !== now.metadata.uid)
+    return "Somebody has deleted it, and created this new object with the same name.";
+  const changes = changedFields(then, now).map((change) => fieldChangeText(change));
+  return changes.length > 0 ? `Somebody has changed ${changes.join("; ")}` : undefined;
 }
 
 function collectWarnings(session: ObjectSession, warnings: Set<string>): ObjectSession {

@@ -16,42 +16,38 @@ export async function readMembers(
   _input: object,
   { store }: ClusterAccess,
 ): Promise<readonly StoreMember[]> {
-  const { members } = await store.request((client) =>
-    // A member without a quorum answers only this form of the request.
-    client.call(
-      ClusterService.methods.memberList,
-      {},
-      {
-        timeoutMs: TIMEOUT_MS,
-      },
-    ),
-  );
   const { endpoints } = store.connection;
-  const answers = await Promise.all(endpoints.map((endpoint) => statusOf(endpoint, store)));
+  const asked = new Map<string, Promise<Answer>>();
+  const ask = (url: string): Promise<Answer> =>
+    asked.getOrInsertComputed(url, () => statusOf(url, store));
+  // One client for all endpoints would wait at a frozen member. A member without a quorum answers
+  // only this form of the request.
+  const lists = endpoints.map((url) =>
+    store.clientOf([url]).call(ClusterService.methods.memberList, {}, { timeoutMs: TIMEOUT_MS }),
+  );
+  const { members } = await store.request(() =>
+    Promise.any(lists).catch(() => Promise.race(lists)),
+  );
+  const answers = await Promise.all(endpoints.map(ask));
   const known = new Map(
     answers.flatMap((answer) =>
       answer instanceof Error ? [] : [[answer.header?.memberId, answer] as const],
     ),
   );
-  const all = await Promise.all(
-    members.toSorted(byName).map(async (member): Promise<readonly [Member, Answer]> => {
-      return [member, known.get(member.id) ?? (await statusAtOwnUrl(member, store))];
-    }),
-  );
-  return describeMembers(all);
-}
-
-function byName(a: Member, b: Member): number {
-  return naturalOrder(a.name, b.name);
-}
-
-/** Members that the user has not named are asked at the address that they announce. */
-async function statusAtOwnUrl({ clientUrls }: Member, store: StoreAccess): Promise<Answer> {
   // If the other endpoints use TLS, certificates and passwords are never sent over a plain
   // connection.
-  const isSecure = store.connection.endpoints.every((endpoint) => endpoint.startsWith("https:"));
-  const url = clientUrls.find((one) => !isSecure || one.startsWith("https:"));
-  return url === undefined ? new Error("does not answer") : statusOf(url, store);
+  const isSecure = endpoints.every((endpoint) => endpoint.startsWith("https:"));
+  const all = members
+    .toSorted((a, b) => naturalOrder(a.name, b.name))
+    .map(async (member): Promise<readonly [Member, Answer]> => {
+      // Members that the user has not named are asked at the address that they announce.
+      const url = member.clientUrls.find((one) => !isSecure || one.startsWith("https:"));
+      return [
+        member,
+        known.get(member.id) ?? (url ? await ask(url) : new Error("does not answer")),
+      ];
+    });
+  return describeMembers(await Promise.all(all));
 }
 
 async function statusOf(endpoint: string, store: StoreAccess): Promise<Answer> {

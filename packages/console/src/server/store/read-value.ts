@@ -1,4 +1,5 @@
 /** Reads the value of a key, in the form that people can read best. */
+import { isUtf8 } from "node:buffer";
 import {
   type ApiError,
   hideSecretValues,
@@ -9,14 +10,7 @@ import {
 } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
 import { ObjectCodec, STORE_ROOT, storedKindOf } from "@sagong/apiserver/storage";
-import {
-  decodeUtf8,
-  encodeUtf8,
-  equalBytes,
-  isRecord,
-  startsWithBytes,
-  tryParseJson,
-} from "@sagong/base";
+import { decodeUtf8, encodeUtf8, isRecord, startsWithBytes, tryParseJson } from "@sagong/base";
 import { withoutManagedFields, yamlText } from "@sagong/client/objects";
 import type { KeyValue } from "@sagong/kv/client";
 import type { CallInput } from "../../protocol/calls.ts";
@@ -56,6 +50,10 @@ export function isApiServerKey(key: string): boolean {
   return key.startsWith(`${STORE_ROOT}/`);
 }
 
+export function isText(bytes: Uint8Array): boolean {
+  return isUtf8(bytes) && !BINARY.test(decodeUtf8(bytes));
+}
+
 function describeValue(found: KeyValue, cluster: ClusterAccess, reveals: boolean): StoredValue {
   const { createRevision, modRevision, version, lease, value } = found;
   const key = keyText(found.key);
@@ -91,10 +89,8 @@ function contentOf(
     const reason = `The value has ${value.length} bytes. Up to ${MAX_SHOWN_BYTES} are shown.`;
     return { kind: "part", text: part, reason };
   }
+  if (!isText(value)) return { kind: "part", text: part, reason: "The value is not text." };
   const text = decodeUtf8(value);
-  if (BINARY.test(text) || !equalBytes(encodeUtf8(text), value)) {
-    return { kind: "part", text: part, reason: "The value is not text." };
-  }
   return { kind: isJson(text) ? "JSON" : "text", text };
 }
 

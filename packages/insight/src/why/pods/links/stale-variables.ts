@@ -14,37 +14,44 @@ import { podTemplate, restartsOnChange } from "../pod-template.ts";
 /** A container's start time is rounded down to seconds. */
 const SECOND_MS = 1_000;
 
+/** A reference in the variables of a container that has run since `sinceMs`. */
+type Variable = ObjectReference & { readonly sinceMs: number };
+
 /**
  * A container reads its variables only when it starts. A pod that works with the old ones is only a
  * doubt, unless a plan would cause this or the pod is about to be replaced.
  */
 export function explainStaleVariables(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
-  const answers = findUnseenChanges(facts, pod, dataReferencesOf(pod)).map(
-    ({ reference, change }) => {
-      const text =
-        change.revision === PLANNED
-          ? "would be changed, but the running pods would keep the old values in their variables"
-          : `was changed ${agoText(facts.nowMs - change.ms)} by ${change.author}, but the running pods still have the old values in their variables`;
-      const about = `${reference.resource.kind.toLowerCase()}/${reference.name}`;
-      const answer = problemAnswer(about, text, restartAdvice(facts, pod));
-      if (change.revision === PLANNED || answer.isTransient) return answer;
-      return { ...answer, isWell: true, isDoubt: true };
-    },
-  );
+  const answers = variablesOf(pod).flatMap((reference) => {
+    const change = findUnseenChange(facts, reference);
+    if (!change) return [];
+    const text =
+      change.revision === PLANNED
+        ? "would be changed, but the running pods would keep the old values in their variables"
+        : `was changed ${agoText(facts.nowMs - change.ms)} by ${change.author}, but the running pods still have the old values in their variables`;
+    const about = `${reference.resource.kind.toLowerCase()}/${reference.name}`;
+    const answer = problemAnswer(about, text, restartAdvice(facts, pod));
+    if (change.revision === PLANNED || answer.isTransient) return answer;
+    return { ...answer, isWell: true, isDoubt: true };
+  });
   return [...new Map(answers.map((one) => [one.about, one])).values()];
 }
 
-/** The workloads and single pods that get the present values of an object only if somebody restarts them. */
+/** The workloads and single pods that get the present or planned values of an object only if somebody restarts them. */
 export function findStaleWorkloads(
   facts: Facts,
   { kind }: Resource,
-  key: ObjectKey,
+  { planned, ...key }: ObjectKey & { readonly planned?: KubeObject | undefined },
 ): readonly string[] {
+  const isStale = (reference: Variable): boolean => {
+    if (reference.resource.kind !== kind || reference.name !== key.name) return false;
+    if (!planned) return findUnseenChange(facts, reference) !== undefined;
+    const seen =
+      changesSinceStart(facts, reference)[0]?.before ?? facts.get(reference.resource, key);
+    return !equalTrees(valuesOf(seen ?? {}, reference), valuesOf(planned, reference));
+  };
   const names = (facts.list(PODS, key.namespace) ?? []).flatMap((pod) => {
-    const references = dataReferencesOf(pod).filter(
-      ({ resource, name }) => resource.kind === kind && name === key.name,
-    );
-    if (findUnseenChanges(facts, pod, references).length === 0) return [];
+    if (!variablesOf(pod).some(isStale)) return [];
     const template = podTemplate(facts, pod);
     if (!template) return nameOf("pod", pod);
     return restartsOnChange(template.workload) ? [] : template.about;
@@ -58,48 +65,51 @@ export function startTimeOf({ status }: Pod, { name }: Container): number {
   return Date.parse(state?.running?.startedAt ?? "") + SECOND_MS;
 }
 
-function findUnseenChanges(
-  facts: Facts,
-  pod: Stored<Pod>,
-  references: readonly ObjectReference[],
-): readonly { readonly reference: ObjectReference; readonly change: PastChange }[] {
+function variablesOf(pod: Stored<Pod>): readonly Variable[] {
   const { deletionTimestamp, ownerReferences = [] } = pod.metadata;
   const endsByItself =
     deletionTimestamp !== undefined || ownerReferences.some(({ kind }) => kind === "Job");
   if (endsByItself) return [];
+  const references = dataReferencesOf(pod);
   return (pod.spec?.containers ?? []).flatMap((container, i) =>
     references
       .filter(({ field }) => field.startsWith(`spec.containers[${i}]`))
-      .flatMap((reference) => {
-        const change = findChangeSince(facts, reference, startTimeOf(pod, container));
-        return change ? { reference, change } : [];
-      }),
+      .map((reference) => ({ ...reference, sinceMs: startTimeOf(pod, container) }))
+      .filter(({ sinceMs }) => !Number.isNaN(sinceMs)),
   );
 }
 
-/** The last change of the referenced values. Undefined if they are now what they were at `sinceMs`. */
-function findChangeSince(
-  facts: Facts,
-  { resource, namespace, name, keys: [key] = [] }: ObjectReference,
-  sinceMs: number,
-): PastChange | undefined {
-  const current = Number.isNaN(sinceMs) ? undefined : facts.get(resource, { namespace, name });
+/** The last change of the referenced values. Undefined if they are now what they were at the start. */
+function findUnseenChange(facts: Facts, reference: Variable): PastChange | undefined {
+  const { resource, namespace, name, sinceMs } = reference;
+  const current = facts.get(resource, { namespace, name });
   // A survey cannot afford the history of every object.
   if (!current || (facts.isSurvey && !isWrittenSince(current, sinceMs))) return undefined;
   if (facts.isForeign && isWrittenSince(current, sinceMs))
     facts.noteUnchecked(
       `whether the running pods have the present values of ${resource.kind.toLowerCase()}/${name}: it was written after their start`,
     );
-  const isUsed = ({ field }: { readonly field: string }): boolean =>
-    field === "data" || (key === undefined ? field.startsWith("data.") : field === `data.${key}`);
-  const later = facts
-    .changes(resource, { namespace, name })
-    .filter(({ ms, what, fields }) => ms >= sinceMs && (what !== "changed" || fields.some(isUsed)));
+  const later = changesSinceStart(facts, reference);
   const [first] = later;
   if (!first || first.what === "created") return undefined;
-  const valuesOf = ({ data = {} }: ConfigMap): unknown => (key === undefined ? data : data[key]);
-  const isRestored = first.before && equalTrees(valuesOf(first.before), valuesOf(current));
+  const isRestored =
+    first.before && equalTrees(valuesOf(first.before, reference), valuesOf(current, reference));
   return isRestored ? undefined : later.at(-1);
+}
+
+function changesSinceStart(
+  facts: Facts,
+  { resource, namespace, name, keys: [key] = [], sinceMs }: Variable,
+): readonly PastChange[] {
+  const isUsed = ({ field }: { readonly field: string }): boolean =>
+    field === "data" || (key === undefined ? field.startsWith("data.") : field === `data.${key}`);
+  return facts
+    .changes(resource, { namespace, name })
+    .filter(({ ms, what, fields }) => ms >= sinceMs && (what !== "changed" || fields.some(isUsed)));
+}
+
+function valuesOf({ data = {} }: Partial<ConfigMap>, { keys: [key] = [] }: Variable): unknown {
+  return key === undefined ? data : data[key];
 }
 
 function isWrittenSince({ metadata }: KubeObject, sinceMs: number): boolean {
