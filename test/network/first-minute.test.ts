@@ -69,6 +69,7 @@ describe.skipIf(!hasMachines() || !ALL.every((one) => pathOf(one)))("without roo
     for (const url of ["http://localhost:30080", "http://site.localhost:10008"])
       expect(await type(`sagong why --exit-code ${url}`)).toContain("has no fault on its way");
     expect(await type(blockOf("docs/develop/tour.md", "cat > web.yaml"))).toMatch(/^web-[-\w]+$/m);
+    await type("sagong rollout status deployment/web"); // The block ends with more replicas.
     expect(await type("sagong status")).toMatch(
       row.lacks === ALL ? / default .*node port 30080/ : / default .*localhost:30080/,
     );
