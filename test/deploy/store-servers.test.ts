@@ -191,6 +191,10 @@ describe.skipIf(!hasSites() || !findTool("etcdctl"))(
 
     it("replaces a server, and survives a power failure", async () => {
       const { a, b, c, d } = site.servers;
+      // For five seconds after a start, the store refuses to remove a member that seems to be up.
+      await Promise.all(
+        [a, b].map((server) => server.runOrThrow("systemctl restart sagong-store")),
+      );
       await c.destroy();
       await typeSection("operating", "Replace a server");
       await Promise.all([a, b, d].map((server) => server.switchOff()));

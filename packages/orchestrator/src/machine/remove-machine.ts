@@ -154,9 +154,10 @@ async function requestGracefulLeave(
   say(`${name} has not confirmed within ${LEAVE_MS / 1_000} s that it leaves; removing it anyway`);
 }
 
-async function removeMember(
-  { id, name }: Member,
-  { store }: ControlPlaneAdmin,
+/** The store refuses for some seconds after a start, or until it has noticed that a member is down. */
+export async function removeMember(
+  { id, name }: Pick<Member, "id" | "name">,
+  { store }: Pick<ControlPlaneAdmin, "store">,
   around: StepDependencies,
 ): Promise<void> {
   let why = "";

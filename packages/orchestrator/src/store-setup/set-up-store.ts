@@ -4,9 +4,10 @@
  */
 import { join, resolve } from "node:path";
 import { errorText, quoteIfNeeded, unreachable } from "@sagong/base";
-import { ClusterService, type EtcdClient, type Member } from "@sagong/kv/client";
+import type { EtcdClient, Member } from "@sagong/kv/client";
 import { ClusterError } from "../layout/options.ts";
 import { addMember, promoteMember } from "../machine/join-store.ts";
+import { removeMember } from "../machine/remove-machine.ts";
 import type { StepDependencies } from "../step-dependencies.ts";
 import { addClientUser, deleteClientUser } from "./client-users.ts";
 import { clientFolder, memberFolder, SetupFolder } from "./setup-folder.ts";
@@ -144,7 +145,7 @@ async function removeHost(setup: Setup, host: string): Promise<string> {
     throw new ClusterError(`Cannot remove ${host}: it is the last voting member`);
   await withStore({ ...setup, record: rest }, async (store, members) => {
     const member = members.find(({ peerUrls }) => peerUrls.includes(peerUrlOf(host)));
-    if (member) await store.call(ClusterService.methods.memberRemove, { id: member.id });
+    if (member) await removeMember({ id: member.id, name: host }, { store }, setup);
   });
   folder.retire(memberFolder(host));
   await folder.write(rest);
