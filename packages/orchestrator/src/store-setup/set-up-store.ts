@@ -4,7 +4,7 @@
  */
 import { join, resolve } from "node:path";
 import { errorText, quoteIfNeeded, unreachable } from "@sagong/base";
-import type { EtcdClient, Member } from "@sagong/kv/client";
+import { ClusterService, type EtcdClient, type Member } from "@sagong/kv/client";
 import { ClusterError } from "../layout/options.ts";
 import { addMember, promoteMember } from "../machine/join-store.ts";
 import { removeMember } from "../machine/remove-machine.ts";
